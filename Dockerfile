@@ -21,7 +21,7 @@ ENV LOCKSTEP_FOLDER=/srv/shared
 VOLUME /srv
 EXPOSE 8001
 # The container is healthy as long as the node responds, even without a majority. Otherwise Docker Swarm would
-# stop the nodes that are needed to form a majority again.
-HEALTHCHECK --start-period=5m --interval=10s --retries=9 CMD lockstep members > /dev/null || exit 1
+# stop the nodes that are needed to form a majority again. A container that runs a mirror has no node.
+HEALTHCHECK --start-period=5m --interval=10s --retries=9 CMD grep -qsaP '(Lockstep|container\.sh)\x00mirror\x00' /proc/1/cmdline || lockstep members > /dev/null || exit 1
 ENTRYPOINT ["container.sh"]
 CMD ["node"]

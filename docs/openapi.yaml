@@ -16,6 +16,7 @@ info:
     |---|---|
     | `x-role` | The lowest role that may use the operation: `anybody`, `read`, `write` or `admin`. |
     | `x-guests` | Whether a guest may use the operation: `allowed`, `refused`, or `as-on-disk` if the file permissions of the path decide. |
+    | `x-confined` | The query parameters that a credential for one directory may use, for paths in that directory. Without this extension, such a credential gets 403. |
     | `x-needs` | With `folder`, a witness returns 409. With `writer`, both a witness and a read-only reader return 409. |
     | `x-hidden-from-guests` | For a guest, this field is empty, null, or the text `only administrators see this`. |
 servers:
@@ -43,6 +44,7 @@ paths:
       summary: Read a file or symlink
       x-role: read
       x-guests: as-on-disk
+      x-confined: [consistency, show]
       parameters:
         - $ref: '#/components/parameters/path'
         - $ref: '#/components/parameters/revision'
@@ -164,6 +166,7 @@ paths:
       summary: List a directory
       x-role: read
       x-guests: as-on-disk
+      x-confined: [consistency, after, limit]
       parameters:
         - $ref: '#/components/parameters/path'
         - {name: limit, in: query, schema: {type: integer, default: 10000, minimum: 1, maximum: 10000}, description: The maximum number of results}
@@ -189,6 +192,7 @@ paths:
       summary: Download a directory as a ZIP archive
       x-role: read
       x-guests: as-on-disk
+      x-confined: [consistency, name, except, check]
       parameters:
         - $ref: '#/components/parameters/path'
         - {name: name, in: query, schema: {type: array, items: {type: string}}, description: Includes only the entries with these names}
@@ -606,6 +610,7 @@ paths:
         request, pass the `index` of the response as `since`.
       x-role: read
       x-guests: as-on-disk
+      x-confined: [consistency, since, last, agreed, limit, wait]
       parameters:
         - $ref: '#/components/parameters/path'
         - {name: since, in: query, schema: {type: string}, description: Returns the changes after this log index or RFC 3339 time}
@@ -613,10 +618,15 @@ paths:
         - {name: agreed, in: query, schema: {type: boolean}, description: 'Returns changes as soon as they are committed, without waiting until this node has written them to its folder'}
         - {name: limit, in: query, schema: {type: integer, default: 1000, minimum: 1, maximum: 10000}, description: The maximum number of changes that the node examines for one response}
         - {name: last, in: query, schema: {type: integer, minimum: 1, maximum: 10000}, description: 'Returns this many of the newest changes. Use it instead of `since`'}
+        - $ref: '#/components/parameters/localByDefault'
+        - {name: Lockstep-Mirror, in: header, schema: {type: string}, description: 'The random ID of a mirror. With `agreed`, the request ignores `limit`, and may return before `wait` is over'}
         - $ref: '#/components/parameters/only'
       responses:
         '200':
           description: 'The changes, oldest first'
+          headers:
+            Lockstep-Index: {$ref: '#/components/headers/Lockstep-Index'}
+            Lockstep-Cluster: {$ref: '#/components/headers/Lockstep-Cluster'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Changes'}}}
         '410':
           description: >-
@@ -626,6 +636,29 @@ paths:
         '503': {$ref: '#/components/responses/Error', description: 'This node has not reached that log index, and the cluster has no quorum'}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/contents/{path}:
+    get:
+      operationId: readContent
+      tags: [Changes]
+      summary: Read a file by its path and digest
+      description: The same URL always returns the same bytes, so the response may be cached. The route supports `Range`.
+      x-role: read
+      x-guests: refused
+      x-confined: [digest, at, check]
+      parameters:
+        - $ref: '#/components/parameters/path'
+        - {name: digest, in: query, required: true, schema: {type: string}, description: 'The digest that the path has now, or had at `at`'}
+        - $ref: '#/components/parameters/at'
+        - {name: check, in: query, schema: {type: boolean}, description: 'If this parameter is present, the node only checks the credential'}
+      responses:
+        '200':
+          description: The content
+          content: {application/octet-stream: {}}
+        '204': {description: 'With `check`: the credential may read this path'}
+        '206': {description: The requested range of the content}
+        '404': {$ref: '#/components/responses/Error', description: The path does not have this digest}
+        '410': {$ref: '#/components/responses/Error', description: The content or the point in time is no longer in the history}
+        default: {$ref: '#/components/responses/Error'}
   /v1/entries/{path}:
     get:
       operationId: entries
@@ -633,14 +666,20 @@ paths:
       summary: List the whole directory tree at a single log index
       x-role: read
       x-guests: as-on-disk
+      x-confined: [consistency, at, end]
       parameters:
         - $ref: '#/components/parameters/path'
+        - $ref: '#/components/parameters/at'
+        - $ref: '#/components/parameters/localByDefault'
+        - {name: end, in: query, schema: {type: boolean}, description: 'Adds the last line `{"end":true}`, which shows that the list is complete'}
       responses:
         '200':
           description: One entry per line. Each directory is listed before its contents
           headers:
+            Lockstep-Cluster: {$ref: '#/components/headers/Lockstep-Cluster'}
             Lockstep-Index: {$ref: '#/components/headers/Lockstep-Index'}
           content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/Entry'}}}
+        '410': {$ref: '#/components/responses/Error', description: 'The journal is not complete since `at`'}
         '404': {$ref: '#/components/responses/Error', description: The path does not exist}
         default: {$ref: '#/components/responses/Error'}
 
@@ -1304,7 +1343,7 @@ paths:
     get:
       operationId: credentials
       tags: [Access]
-      summary: List the credentials of this node
+      summary: List the credentials that this node accepts
       x-role: read
       x-guests: refused
       responses:
@@ -1330,6 +1369,22 @@ paths:
         '409': {$ref: '#/components/responses/Error', description: The operation was refused or has failed}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/access/add-everywhere:
+    post:
+      operationId: addClusterCredential
+      tags: [Access]
+      summary: Create a credential that all servers accept
+      x-role: admin
+      x-guests: refused
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/NewClusterCredential'}}}
+      responses:
+        '200':
+          description: The secret, and the servers to which a mirror can connect
+          content: {application/json: {schema: {$ref: '#/components/schemas/SharedSecret'}}}
+        '409': {$ref: '#/components/responses/Error', description: 'A member is too old, this node is a reader or witness, or there is no quorum'}
+        default: {$ref: '#/components/responses/Error'}
   /v1/access/remove:
     post:
       operationId: removeCredential
@@ -1388,6 +1443,7 @@ components:
   parameters:
     path: {name: path, in: path, required: true, schema: {type: string}, description: 'The path in the folder, as percent-encoded names separated by `/`. An empty path means the folder itself'}
     consistency: {name: consistency, in: query, schema: {type: string, enum: [linearizable, local], default: linearizable}, description: '`local` reads the state of this node, which may be stale, and needs no quorum'}
+    localByDefault: {name: consistency, in: query, schema: {type: string, enum: [linearizable, local], default: local}, description: '`linearizable` includes every change that the cluster has committed, and needs a quorum'}
     at: {name: at, in: query, schema: {type: string}, description: 'An earlier point in time, as a log index or an RFC 3339 time. Guests may not use this parameter'}
     revision: {name: revision, in: query, schema: {type: string}, description: 'A revision from the history, such as `184219.0`'}
     only: {name: only, in: query, schema: {type: array, items: {type: string}}, description: 'Returns only paths that match one of these patterns, which have the syntax of `.lockstepignore`'}
@@ -1398,6 +1454,7 @@ components:
     upload: {name: id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9-]{16,64}$'}, description: 'The `Lockstep-Upload` ID of the interrupted request'}
     If-Match: {name: If-Match, in: header, schema: {type: string}, description: 'Performs the request only if this is the current revision, such as `"184219.0"`'}
   headers:
+    Lockstep-Cluster: {schema: {type: string}, description: 'Identifies the cluster. It changes with `lockstep recover`, after which earlier log indexes must not be used'}
     Lockstep-Index: {schema: {type: integer}, description: The log index at which the data was read}
     ETag: {schema: {type: string}, description: 'The revision, in quotes'}
     Lockstep-Kind: {schema: {type: string, enum: [file, symlink]}, description: 'The type of the entry. For a symlink, the response body is the target of the link'}
@@ -1767,6 +1824,12 @@ components:
         who: {type: [string, 'null'], description: 'The person who made the change, if known'}
         time: {type: [string, 'null'], format: date-time, description: 'The time of the change, according to the clock of the node that made it'}
         placed: {type: [boolean, 'null'], description: Whether this node has written the change to its folder. Always null in the journal}
+        target: {type: [string, 'null'], description: The target of a symlink}
+        modified: {type: [string, 'null'], format: date-time}
+        owner: {type: [string, 'null']}
+        group: {type: [string, 'null']}
+        id: {type: [integer, 'null'], description: Identifies the entry across renames}
+        changed: {type: [string, 'null'], description: 'The revision that last changed the content, the attributes or the path'}
     Entry:
       type: object
       properties:
@@ -1780,6 +1843,9 @@ components:
         owner: {type: string, description: 'A user name, a numeric ID such as `+1000`, or an empty string'}
         group: {type: string, description: 'A group name, a numeric ID or an empty string, optionally followed by an ACL'}
         revision: {type: string}
+        id: {type: integer, description: Identifies the entry across renames}
+        changed: {type: string, description: 'The revision that last changed the content, the attributes or the path'}
+        end: {type: boolean, description: 'The only field of the last line, if the request has the parameter `end`'}
     Timeline:
       type: object
       properties:
@@ -2055,6 +2121,13 @@ components:
         selfCheck: {$ref: '#/components/schemas/SelfCheck'}
         builds: {type: array, items: {$ref: '#/components/schemas/Build'}, description: 'The Lockstep version of each member, according to its last report. A request to `/v1/cluster` refreshes the reports'}
         locks: {type: array, items: {$ref: '#/components/schemas/LockHolder'}, description: The locks that are held, x-hidden-from-guests: true}
+        mirrors:
+          type: object
+          properties:
+            served: {type: integer, description: The number of mirrors that have used this node in the last 30 seconds}
+            limit: {type: integer}
+            behind: {type: integer, description: The number of mirrors that are fetching or applying changes}
+            lagMillis: {type: integer, description: The longest time for which one of them has been behind}
     Place:
       type: object
       properties:
@@ -2296,6 +2369,27 @@ components:
       properties:
         name: {type: string}
         role: {type: string, enum: [read, write, admin]}
+        allServers: {type: boolean}
+        path: {type: [string, 'null'], description: The directory to which the credential is confined}
+    NewClusterCredential:
+      type: object
+      required: [name, role]
+      properties:
+        name: {type: string}
+        role: {type: string, enum: [read, write, admin]}
+        secret: {type: string, description: 'The secret to use. By default, the node generates one'}
+        path: {type: string, description: 'The only directory that the credential may read. It requires the role `read`'}
+    SharedSecret:
+      type: object
+      properties:
+        secret: {type: string}
+        servers:
+          type: array
+          items:
+            type: object
+            properties:
+              url: {type: string}
+              fingerprint: {type: string, description: The SHA-256 hash of the server's certificate}
     NewCredential:
       type: object
       required: [name, role]

@@ -123,7 +123,18 @@ check "its first invitation names it" 'lockstep join web1:8001 .*' echo "${invit
 check "web2 joins" '.*' docker exec web2 "${invitation[@]}" --no-start
 docker exec web1 sh -c 'echo hello >/srv/shared/greeting'
 await "web2 has the file of web1" docker exec web2 grep hello /srv/shared/greeting
-docker kill web1 web2 >/dev/null
+
+# --- a mirror ---
+
+docker exec web1 lockstep access add kiosks --role read --path /srv/shared >mirror-secret 2>/dev/null
+chmod 644 mirror-secret
+install --directory --owner 1000 mirror-copy
+docker run --detach --name kiosk --network container:web1 --user 1000 --health-interval 1s \
+  --volume "$PWD/mirror-secret:/run/secret:ro" --volume "$PWD/mirror-copy:/srv" \
+  lockstep mirror http://127.0.0.1:9001/ /srv --secret-file /run/secret >/dev/null
+await "a mirror in the image has the file" grep hello mirror-copy/greeting
+await "its container is healthy" sh -c "docker inspect --format '{{.State.Health.Status}}' kiosk | grep -x healthy"
+docker kill kiosk web1 web2 >/dev/null
 
 # --- arm64 ---
 

@@ -151,6 +151,18 @@ say "=== An upgrade"
 inside 1 'rm lockstep_*_amd64.deb && cp this/lockstep_*_amd64.deb . && cp /etc/lockstep/lockstep.toml written'
 page 1 'apt install ./lockstep_*_amd64.deb'
 check "the configuration is the same, without a question" inside 1 'cmp written /etc/lockstep/lockstep.toml && ! ls /etc/lockstep | grep -v "^web" | grep -v "^lockstep.toml$"'
+say "=== A mirror"
+inside 1 'mkdir /srv/shared/signage && echo welcome >/srv/shared/signage/index.html'
+secret=$(inside 1 'lockstep access add kiosks --role read --path signage --all-servers 2>command')
+fingerprint=$(inside 1 'grep -o -- "--fingerprint [0-9a-f]*" command')
+inside 1 "echo $secret >secret"
+inside 1 "set -e; $(sed -n '/^## .* systemd/,/^## /p' "$root/docs/mirror.md" | sed -n '/^```sh/,/^```$/{//!p}' |
+  sed "s/s1:9443/10.0.0.1:9443/; s/--also [^ ]*/$fingerprint/")"
+wait_for "the mirror has the file, and has run its hook" inside 1 'grep -q welcome /srv/signage/index.html && journalctl -u lockstep-mirror@signage | grep -q "run: updated to"'
+check "it runs as an ordinary user" inside 1 '[ "$(stat -c %U /srv/signage/index.html)" = lockstep-mirror ]'
+inside 1 'systemctl disable --now lockstep-mirror@signage'
+check "stopping it is not a failure" inside 1 '! systemctl is-failed --quiet lockstep-mirror@signage'
+
 say "=== Hooks, and the next upgrade"
 inside 1 'echo "[seen]" >/etc/lockstep/hooks.toml && echo "run = \"cat \$LOCKSTEP_CHANGES >>/root/seen; [ -e /root/background ] || { sleep 9999 & echo \$! >/root/background; }\"" >>/etc/lockstep/hooks.toml'
 on 1 systemctl enable --now lockstep-hooks

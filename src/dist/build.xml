@@ -123,6 +123,7 @@
         <link name="usr/bin/lockstep" target="../lib/lockstep/lockstep"/>
         <data type="file" src="${home}/share/lockstep.service" dst="usr/lib/systemd/system/lockstep.service"/>
         <data type="file" src="${home}/share/lockstep-hooks.service" dst="usr/lib/systemd/system/lockstep-hooks.service"/>
+        <data type="file" src="${home}/share/lockstep-mirror@.service" dst="usr/lib/systemd/system/lockstep-mirror@.service"/>
         <data type="file" src="${home}/share/lockstep-volumes.service" dst="usr/lib/systemd/system/lockstep-volumes.service"/>
         <data type="file" src="${home}/share/lockstep.bash" dst="usr/share/bash-completion/completions/lockstep"/>
         <data type="file" src="${home}/share/lockstep.zsh" dst="usr/share/zsh/vendor-completions/_lockstep"/>

@@ -37,17 +37,21 @@ rm -r "$home/share"
 # The group may exist without the user, because userdel keeps a group that has other members.
 getent group lockstep >/dev/null || groupadd --system lockstep
 getent passwd lockstep >/dev/null || useradd --system --gid lockstep --no-create-home --home-dir /nonexistent --shell /sbin/nologin lockstep
+getent group lockstep-mirror >/dev/null || groupadd --system lockstep-mirror
+getent passwd lockstep-mirror >/dev/null || useradd --system --gid lockstep-mirror --no-create-home --home-dir /nonexistent --shell /sbin/nologin lockstep-mirror
 
 # This script restarts an upgraded node after the old files were removed. A new node is started by `lockstep init`
 # or `lockstep join` instead.
 %posttrans
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload
-  systemctl try-restart lockstep.service lockstep-hooks.service lockstep-volumes.service || true
+  systemctl try-restart lockstep.service 'lockstep-mirror@*.service' lockstep-hooks.service lockstep-volumes.service || true
 fi
 
 %preun
 if [ "$1" -eq 0 ] && [ -d /run/systemd/system ]; then
+  systemctl stop 'lockstep-mirror@*.service' || true
+  systemctl disable lockstep-mirror@.service || true
   systemctl disable --now lockstep-volumes.service lockstep-hooks.service lockstep.service || true
 fi
 
@@ -56,6 +60,7 @@ fi
 /usr/lib/lockstep
 /usr/lib/systemd/system/lockstep.service
 /usr/lib/systemd/system/lockstep-hooks.service
+/usr/lib/systemd/system/lockstep-mirror@.service
 /usr/lib/systemd/system/lockstep-volumes.service
 /usr/share/bash-completion/completions/lockstep
 /usr/share/zsh/site-functions/_lockstep

@@ -23,6 +23,20 @@ final class LostMajorityIT {
             Files.writeString(lost.folder().resolve("committed"), "on all three");
             Files.write(lost.folder().resolve("film"), new SelfDescribing("film", 1, 100_000).bytes());
             cluster.awaitSame(SOON);
+            Files.writeString(
+                    cluster.home().resolve("secret"),
+                    Launch.command(
+                                    cluster.home(),
+                                    "access",
+                                    "add",
+                                    "copy",
+                                    "--role",
+                                    "read",
+                                    "--all-servers",
+                                    "--api",
+                                    lost.http())
+                            .output());
+            assertThat(mirror(cluster, left, "").code()).isZero();
             lost.kill9();
             cluster.node(2).kill9();
             Files.writeString(left.folder().resolve("waiting"), "since nobody agrees");
@@ -56,9 +70,21 @@ final class LostMajorityIT {
                                     "No server has the data of 1 file.",
                                     "film: no server has the content of this file; save it again"));
 
+            assertThat(mirror(cluster, left, "").output()).contains("the cluster was recovered", "--theirs");
+            assertThat(cluster.home().resolve("copy/waiting")).doesNotExist();
+            assertThat(mirror(cluster, left, " --theirs").code()).isZero();
+            assertThat(cluster.home().resolve("copy/waiting")).exists();
+            assertThat(cluster.home().resolve("copy/film")).hasSize(100_000);
+
             lost.start();
             assertThat(lost.awaitEnd().output()).contains("was replaced");
         }
+    }
+
+    private static Shell.Ended mirror(LocalCluster cluster, Node node, String options) throws Exception {
+        return Launch.command(
+                cluster.home(),
+                ("mirror http://" + node.http() + " copy --secret-file secret --once" + options).split(" "));
     }
 
     private static Shell.Ended recover(Node node) throws Exception {

@@ -33,6 +33,7 @@ final class Node {
     private @Nullable Process process;
     private boolean isStopped;
     private boolean isEmbedded;
+    private List<String> options = List.of();
     private Path output;
     private List<String> nextFlags = List.of();
     private List<String> runningFlags = List.of();
@@ -78,7 +79,16 @@ final class Node {
     }
 
     List<String> arguments() {
-        return List.of("node", "--id", id, "--folder", folder().toString(), "--peers", peers, "--http", http);
+        return Stream.concat(
+                        Stream.of(
+                                "node", "--id", id, "--folder", folder().toString(), "--peers", peers, "--http", http),
+                        options.stream())
+                .toList();
+    }
+
+    /// Sets additional command-line options, which apply from the next start of the node's process.
+    void setOptions(String... more) {
+        options = List.of(more);
     }
 
     /// @param more additional JVM flags, which apply from the next start

@@ -11,9 +11,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// A file on a [SimulatedDisk] that a node's process has opened.
+/// A file on a [SimulatedDisk] that a process has opened.
 final class SimulatedFileHandle implements FileHandle {
-    private final SimulatedProcess process;
+    private final DiskProcess process;
     private final SimulatedDisk disk;
     private final SimulatedDisk.Dentry dentry;
     private final RelativePath path;
@@ -24,7 +24,7 @@ final class SimulatedFileHandle implements FileHandle {
     private int opened;
 
     SimulatedFileHandle(
-            SimulatedProcess process,
+            DiskProcess process,
             SimulatedDisk disk,
             SimulatedDisk.Dentry dentry,
             RelativePath path,
@@ -35,7 +35,7 @@ final class SimulatedFileHandle implements FileHandle {
         this.path = path;
         this.isWriting = isWriting;
         disk.opened(dentry.inode, isWriting);
-        process.opened(this);
+        process.node().ifPresent(node -> node.opened(this));
     }
 
     @Override
@@ -77,29 +77,31 @@ final class SimulatedFileHandle implements FileHandle {
         source.get(bytes, before.length, size);
         disk.setBytes(dentry, bytes);
         isRaced |= !Arrays.equals(seen, before);
-        process.ledger().appended(process.machine(), dentry.inode, isRaced);
+        process.node().ifPresent(node -> node.ledger().appended(node.machine(), dentry.inode, isRaced));
     }
 
     @Override
     public void write(ByteBuffer source, long offset) throws FolderException {
-        process.machine().diskSpace().requireWritable(path, offset + source.remaining());
+        if (process.node().isPresent()) {
+            process.node().get().machine().diskSpace().requireWritable(path, offset + source.remaining());
+        }
         if (isAppending) {
-            process.ledger().growth().beginsToAppend(dentry.inode);
+            process.node().ifPresent(node -> node.ledger().growth().beginsToAppend(dentry.inode));
             // Append in two halves, because a kill can interrupt a real write between two pages.
             append(source, source.remaining() / 2);
             append(source, source.remaining());
-            process.ledger().growth().appendedByNode(process.machine(), dentry.inode);
+            process.node().ifPresent(node -> node.ledger().growth().appendedByNode(node.machine(), dentry.inode));
             return;
         }
         process.changes("write", path);
-        process.ledger().writes(process.machine(), dentry.inode, path);
+        process.node().ifPresent(node -> node.ledger().writes(node.machine(), dentry.inode, path));
         int size = source.remaining();
         byte[] bytes = Arrays.copyOf(dentry.inode.bytes, Math.max(dentry.inode.bytes.length, (int) offset + size));
         source.get(bytes, (int) offset, size);
         disk.setBytes(dentry, bytes);
-        if (process.isReading()) {
-            process.ledger().received(process.machine(), dentry.inode, path);
-        }
+        process.node()
+                .filter(SimulatedProcess::isReading)
+                .ifPresent(node -> node.ledger().received(node.machine(), dentry.inode, path));
     }
 
     @Override
@@ -112,7 +114,7 @@ final class SimulatedFileHandle implements FileHandle {
     @Override
     public void truncate(long sizeBytes) {
         process.changes("truncate", path);
-        process.ledger().writes(process.machine(), dentry.inode, path);
+        process.node().ifPresent(node -> node.ledger().writes(node.machine(), dentry.inode, path));
         disk.setBytes(dentry, Arrays.copyOf(dentry.inode.bytes, (int) sizeBytes));
     }
 
@@ -175,7 +177,7 @@ final class SimulatedFileHandle implements FileHandle {
     @Override
     public boolean hasOpenWriters() throws FolderException {
         process.looks("lease", path);
-        if (!process.machine().hasLeases()) {
+        if (!isLeased()) {
             throw FolderException.of(Errno.PERMISSION, "lease", path);
         }
         return dentry.inode.writers > 0;
@@ -189,21 +191,21 @@ final class SimulatedFileHandle implements FileHandle {
 
     @Override
     public boolean isLeased() {
-        return process.machine().hasLeases();
+        return process.node().map(node -> node.machine().hasLeases()).orElse(true);
     }
 
     /// Returns whether a program has opened the file for writing since the lease was taken. Unlike a real
     /// program, a simulated program does not block on the lease, so it may already have closed the file again.
     @Override
     public boolean isAwaited() {
-        return process.machine().hasLeases() && dentry.inode.opened != opened;
+        return isLeased() && dentry.inode.opened != opened;
     }
 
     @Override
     public void close() {
         if (!isClosed) {
             isClosed = true;
-            process.closed(this);
+            process.node().ifPresent(node -> node.closed(this));
             disk.closed(dentry, isWriting);
         }
     }

@@ -18,15 +18,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A directory on a [SimulatedDisk] that a node's process has opened. Just before each operation, the process may
+/// A directory on a [SimulatedDisk] that a process has opened. Just before each operation, the process may
 /// be killed and simulated programs may change the disk.
 final class SimulatedFolderRoot implements FolderRoot {
-    private final SimulatedProcess process;
+    private final DiskProcess process;
     private final SimulatedDisk disk;
     private final SimulatedDisk.Inode top;
     private final Path location;
 
-    SimulatedFolderRoot(SimulatedProcess process, SimulatedDisk disk, SimulatedDisk.Inode top, Path location) {
+    SimulatedFolderRoot(DiskProcess process, SimulatedDisk disk, SimulatedDisk.Inode top, Path location) {
         this.process = process;
         this.disk = disk;
         this.top = top;
@@ -128,7 +128,7 @@ final class SimulatedFolderRoot implements FolderRoot {
 
     @Override
     public FreeSpace freeSpace() {
-        return process.machine().diskSpace().free();
+        return process.node().map(node -> node.machine().diskSpace().free()).orElse(new FreeSpace(0, 0, 0, 0));
     }
 
     @Override
@@ -161,7 +161,7 @@ final class SimulatedFolderRoot implements FolderRoot {
     @Override
     public FileHandle createExclusive(RelativePath path, int mode) throws FolderException {
         process.changes("create", path);
-        process.ledger().madeInside(process.machine(), this, path);
+        process.node().ifPresent(node -> node.ledger().madeInside(node.machine(), this, path));
         SimulatedDisk.Dentry dentry = disk.createFile(top, path, mode);
         return new SimulatedFileHandle(process, disk, dentry, path, true);
     }
@@ -177,15 +177,15 @@ final class SimulatedFolderRoot implements FolderRoot {
         process.changes("rmdir", path);
         SimulatedDisk.Inode removed = disk.existing(top, path, "remove directory").inode;
         disk.removeDirectory(top, path);
-        process.left(this, path, removed);
+        process.node().ifPresent(node -> node.left(this, path, removed));
     }
 
     @Override
     public void unlink(RelativePath path) throws FolderException {
         process.changes("unlink", path);
-        if (top == process.machine().state()) {
-            process.ledger().unlinks(process.machine(), disk.findOrNull(top, path));
-        }
+        process.node()
+                .filter(node -> top == node.machine().state())
+                .ifPresent(node -> node.ledger().unlinks(node.machine(), disk.findOrNull(top, path)));
         disk.unlink(top, path);
     }
 
@@ -201,11 +201,11 @@ final class SimulatedFolderRoot implements FolderRoot {
         SimulatedFolderRoot other = (SimulatedFolderRoot) to;
         process.changes(mode + " " + source + " ->", target);
         disk.rename(top, source, other.top, target, mode);
-        process.ledger().renamed(process.machine(), this, source, other, target);
-        process.left(this, source, disk.there(other.top, target));
+        process.node().ifPresent(node -> node.ledger().renamed(node.machine(), this, source, other, target));
+        process.node().ifPresent(node -> node.left(this, source, disk.there(other.top, target)));
         if (mode == RenameMode.EXCHANGE) {
-            process.ledger().renamed(process.machine(), other, target, this, source);
-            process.left(other, target, disk.there(top, source));
+            process.node().ifPresent(node -> node.ledger().renamed(node.machine(), other, target, this, source));
+            process.node().ifPresent(node -> node.left(other, target, disk.there(top, source)));
         }
     }
 
@@ -284,7 +284,7 @@ final class SimulatedFolderRoot implements FolderRoot {
     @Override
     public void syncfs() throws FolderException {
         process.changes("syncfs", RelativePath.ROOT);
-        if (!process.machine().syncAll()) {
+        if (!process.node().map(node -> node.machine().syncAll()).orElseGet(disk.durable()::syncAll)) {
             throw FolderException.of(Errno.DEVICE_FAILED, "sync", location);
         }
     }

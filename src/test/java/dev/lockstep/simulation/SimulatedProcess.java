@@ -42,7 +42,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the production code of a node on a simulated machine, from the start of the process until it is killed.
-final class SimulatedProcess {
+final class SimulatedProcess implements DiskProcess {
     static final Duration RESCAN_EVERY = Duration.ofSeconds(15);
     private static final Duration CATCH_UP_RETRY = Duration.ofMillis(20);
     private static final Duration READING_TAKES_MAX = Duration.ofMillis(20);
@@ -420,14 +420,19 @@ final class SimulatedProcess {
 
     // --- hooks for disk operations ---
 
-    /// Called before each operation that only reads from the disk.
-    void looks(String operation, RelativePath path) {
+    @Override
+    public void looks(String operation, RelativePath path) {
         operation(operation, path);
     }
 
-    /// Called before each operation that modifies the disk.
-    void changes(String operation, RelativePath path) {
+    @Override
+    public void changes(String operation, RelativePath path) {
         operation(operation, path);
+    }
+
+    @Override
+    public Optional<SimulatedProcess> node() {
+        return Optional.of(this);
     }
 
     /// Called after the process has renamed or removed the entry at a path.

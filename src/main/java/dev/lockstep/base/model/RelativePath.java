@@ -2,6 +2,7 @@ package dev.lockstep.base.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A path inside a folder, as a list of names starting at the folder's root. [#ROOT] is the folder itself.
@@ -54,6 +55,20 @@ public final class RelativePath implements Comparable<RelativePath> {
         RelativePath child = new RelativePath(List.of(all));
         child.parent = this;
         return child;
+    }
+
+    /// Appends the names of another path.
+    public RelativePath resolve(RelativePath below) {
+        return new RelativePath(
+                Stream.concat(names.stream(), below.names.stream()).toList());
+    }
+
+    /// Removes the names of `ancestor`, with which this path must start.
+    public RelativePath relativeTo(RelativePath ancestor) {
+        if (!startsWith(ancestor)) {
+            throw new IllegalArgumentException(this + " is not in " + ancestor);
+        }
+        return new RelativePath(names.subList(ancestor.depth, depth));
     }
 
     public boolean isRoot() {

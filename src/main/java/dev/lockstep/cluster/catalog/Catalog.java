@@ -38,6 +38,7 @@ import dev.lockstep.cluster.catalog.records.VoterRemoval;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 import dev.lockstep.disk.index.Workspace;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -303,6 +304,11 @@ public final class Catalog implements AutoCloseable {
 
         LockTable locks();
 
+        CredentialTable credentials();
+
+        /// Returns the id of the last [Command.NoteRecovery], or 0 if there is none.
+        long recovery();
+
         /// Returns the largest size that the folder has had recently, according to [#peaks].
         default FolderSize largestSize() {
             return peaks().largest(new FolderSize(entries(), fileBytes()));
@@ -423,6 +429,16 @@ public final class Catalog implements AutoCloseable {
             }
             case Command.SwapLock swap -> {
                 commit(new LockTable(store.records()).apply(swap, logIndex), summary.at(logIndex));
+                yield Decided.nothing(Result.APPLIED);
+            }
+            case Command.SetCredential change -> {
+                commit(new CredentialTable(store.records()).apply(change), summary.at(logIndex));
+                yield Decided.nothing(Result.APPLIED);
+            }
+            case Command.NoteRecovery(long id) -> {
+                Bytes number =
+                        Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(id).array());
+                commit(new OrderedStore.Batch().put(Keys.RECOVERY, number), summary.at(logIndex));
                 yield Decided.nothing(Result.APPLIED);
             }
             case Command.StepRemoval step -> {

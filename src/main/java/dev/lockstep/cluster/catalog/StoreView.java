@@ -53,6 +53,17 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     }
 
     @Override
+    public long recovery() {
+        Bytes id = records.get(Keys.RECOVERY);
+        return id == null ? 0 : id.buffer().getLong();
+    }
+
+    @Override
+    public CredentialTable credentials() {
+        return new CredentialTable(records);
+    }
+
+    @Override
     public int format() {
         Bytes highest = records.get(Keys.FORMAT);
         return highest == null ? 1 : highest.at(0);

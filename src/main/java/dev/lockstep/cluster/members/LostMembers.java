@@ -4,6 +4,7 @@ import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.cluster.catalog.records.Command;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.consensus.ratis.RatisConsensus;
 import dev.lockstep.disk.state.CheckedFile;
 import dev.lockstep.disk.state.DurableFiles;
@@ -14,7 +15,9 @@ import dev.lockstep.disk.state.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -30,10 +33,12 @@ public final class LostMembers {
 
     private final Path state;
     private final List<Member> members;
+    private final OptionalLong recovery;
 
     private LostMembers(Path state, List<Member> members) {
         this.state = state;
         this.members = List.copyOf(members);
+        this.recovery = members.isEmpty() ? OptionalLong.empty() : OptionalLong.of(new SecureRandom().nextLong());
     }
 
     /// The result of a recovery.
@@ -74,6 +79,11 @@ public final class LostMembers {
                 state, Identity.members(CheckedFile.read(state, FILE).orElse("")));
     }
 
+    /// Returns the id of the recovery that preceded this start of the node, if there was one.
+    OptionalLong recovery() {
+        return recovery;
+    }
+
     Set<StoreId> of(NodeId node) {
         return members.stream()
                 .filter(member -> member.node().equals(node))
@@ -91,6 +101,9 @@ public final class LostMembers {
             try {
                 for (Member lost : members) {
                     cluster.decide(new Command.PermitReplacement(lost.node(), lost.store()));
+                }
+                if (cluster.formats().mayPropose(CommandCodec.RECOVERIES)) {
+                    cluster.decide(new Command.NoteRecovery(recovery.orElseThrow()));
                 }
                 Files.deleteIfExists(state.resolve(FILE));
             } catch (IOException notNow) {

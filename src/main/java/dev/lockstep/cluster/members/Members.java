@@ -302,13 +302,18 @@ public final class Members implements FoundingAnswers.MemberView {
                         + all().stream().map(member -> member.node().value()).toList()));
     }
 
+    /// Returns a number that `lockstep recover` changes. It is 0 if the cluster has never been recovered.
+    public long recovery() {
+        return lost.recovery().orElseGet(() -> catalog.read(Catalog.View::recovery));
+    }
+
     /// Blocks until this node's catalog has applied every entry that was committed before the call.
     void catchUp() throws IOException, InterruptedException {
         awaitApplied(patiently(() -> Futures.await(consensus.readIndex(), READ_TIMEOUT)));
     }
 
     /// Proposes a command, and blocks until this node's catalog has applied it. Retries during an election.
-    void decide(Command command) throws IOException, InterruptedException {
+    public void decide(Command command) throws IOException, InterruptedException {
         awaitApplied(patiently(() -> Futures.await(consensus.propose(CommandCodec.encode(command)), CHANGE_TIMEOUT)));
     }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 ///
 /// Unlike the JDK's file locks, this lock also excludes other threads of the same process. The lock also survives
 /// if other code in the process opens and closes the directory.
-final class DirectoryLock implements AutoCloseable {
+public final class DirectoryLock implements AutoCloseable {
     private static final int CURRENT_DIRECTORY = -100;
     private static final int READ_ONLY_CLOSE_ON_EXEC = 0x80000;
     private static final int EXCLUSIVE_AT_ONCE = 2 | 4;
@@ -27,7 +27,7 @@ final class DirectoryLock implements AutoCloseable {
 
     /// @return empty if another process or thread holds the lock
     /// @throws IOException if the directory cannot be opened, or its file system does not support locks
-    static Optional<DirectoryLock> tryLock(Path directory) throws IOException {
+    public static Optional<DirectoryLock> tryLock(Path directory) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             long path = arena.allocateFrom(directory.toString()).address();
             long descriptor = NativeCalls.call(SystemCall.OPENAT, CURRENT_DIRECTORY, path, READ_ONLY_CLOSE_ON_EXEC);

@@ -93,7 +93,7 @@ public final class Changes {
 
     /// Returns the first log index from which the journal has no gaps. An erased record also counts as a gap,
     /// because a client that has not read the record could miss a file deletion. Such a client must start over.
-    private static long firstWithoutGap(Catalog.View view) {
+    static long firstWithoutGap(Catalog.View view) {
         return Math.max(view.journalSince(), view.erasureProgress().lastErasedLine()) + 1;
     }
 

@@ -245,6 +245,50 @@ public final class FolderHistory {
         return then.then(state -> found(path, state, at, search));
     }
 
+    /// Finds a file by its path and digest. The path must have that content now, or must have had it at the log
+    /// index `at`. Knowing a digest therefore gives no access to the file at another path.
+    public ReadResult<FileRevision> find(RelativePath path, Digest digest, OptionalLong at) throws IOException {
+        Predicate<Entry> isWanted = entry ->
+                entry.content() instanceof Content.File file && file.digest().equals(digest);
+        Function<Catalog.View, ReadResult<Entry>> lookup = view -> view.find(path)
+                .filter(isWanted)
+                .<ReadResult<Entry>>map(entry -> new ReadResult.Found<>(view.appliedIndex(), entry))
+                .orElseGet(() -> new ReadResult.Missing<>(path + " does not have this content"));
+        ReadResult<Entry> result = catalog.read(lookup);
+        if (result instanceof ReadResult.Missing<Entry> && at.isPresent()) {
+            // Usually that very commit wrote the file, and its records are much cheaper to read than the earlier tree.
+            result = catalog.walk(view -> view.journal(at.getAsLong() - 1, 1)).stream()
+                    .filter(line -> line.path().equals(path))
+                    .flatMap(line -> line.after().filter(isWanted).stream())
+                    .findFirst()
+                    .<ReadResult<Entry>>map(entry -> new ReadResult.Found<>(at.getAsLong(), entry))
+                    .orElseGet(() -> exactlyAt(at.getAsLong(), lookup));
+        }
+        return result.then(entry -> found(path, state(entry), catalog.appliedIndex(), search));
+    }
+
+    /// Reads the tree at an earlier log index from this node's catalog, if the journal has no gap since then. The
+    /// caller must limit the number of concurrent calls, because each may need a few megabytes of heap.
+    public <T> ReadResult<T> exactlyAt(long at, Function<Catalog.View, ReadResult<T>> reader) {
+        try (Workspace.Scope scope = workspace.scope()) {
+            return catalog.walk(view -> asOf(view, at, Changes.firstWithoutGap(view) - 1, scope, reader));
+        }
+    }
+
+    private static <T> ReadResult<T> asOf(
+            Catalog.View view,
+            long at,
+            long oldest,
+            Workspace.Scope scope,
+            Function<Catalog.View, ReadResult<T>> reader) {
+        if (at < oldest) {
+            return new ReadResult.Gone<>(Changes.unknown(oldest));
+        }
+        return at > view.appliedIndex()
+                ? new ReadResult.Missing<>("the log has not reached index " + at + " yet")
+                : reader.apply(view.before(at, null, scope).view());
+    }
+
     private static HistoryRecord.State state(Entry entry) {
         return new HistoryRecord.State(entry.content(), entry.attributes(), entry.revision(), Provenance.NONE);
     }
@@ -258,14 +302,7 @@ public final class FolderHistory {
         }
         pastTrees.acquire();
         try (Workspace.Scope scope = workspace.scope()) {
-            return catalog.walk(view -> {
-                if (at < view.oldestMoment()) {
-                    return new ReadResult.Gone<>(Changes.unknown(view.oldestMoment()));
-                }
-                return at > view.appliedIndex()
-                        ? new ReadResult.Missing<>("the log has not reached index " + at + " yet")
-                        : reader.apply(view.before(at, null, scope).view());
-            });
+            return catalog.walk(view -> asOf(view, at, view.oldestMoment(), scope, reader));
         } finally {
             pastTrees.release();
         }

@@ -1,7 +1,6 @@
 package dev.lockstep.interfaces.api;
 
 import dev.lockstep.interfaces.api.json.RequestBodies;
-import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.Access;
 import dev.lockstep.interfaces.api.request.ApiCall;
 import dev.lockstep.interfaces.api.request.Authorizer;
@@ -16,7 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Serves the requests that create, list and remove API credentials, and the sign-in requests of browsers.
+/// Serves the requests with which browsers sign in and find the dashboards of the other folders.
 final class AccessResources {
     private final FolderPage own;
     private final Access access;
@@ -31,30 +30,6 @@ final class AccessResources {
         this.board = board;
         this.home = home;
         this.dashboard = dashboard;
-    }
-
-    void list(ApiCall call) throws IOException {
-        call.json(new Responses.Credentials(access.list().entrySet().stream()
-                .map(one -> new Responses.Granted(one.getKey(), one.getValue().toString()))
-                .toList()));
-    }
-
-    void add(ApiCall call) throws IOException, InterruptedException {
-        RequestBodies.Grant asked = call.body(RequestBodies.Grant.class);
-        String name = ApiCall.required("name", asked.name());
-        Role role = Role.parse(ApiCall.required("role", asked.role()));
-        String secret = asked.secret();
-        call.act(() -> Optional.of(secret.isEmpty() ? access.add(name, role) : access.add(name, role, secret)));
-    }
-
-    void remove(ApiCall call) throws IOException, InterruptedException {
-        String name =
-                ApiCall.required("name", call.body(RequestBodies.Revoke.class).name());
-        call.perform(() -> {
-            if (!access.remove(name)) {
-                throw new IOException("there is no credential named " + name);
-            }
-        });
     }
 
     void link(ApiCall call) throws IOException, InterruptedException {
@@ -74,7 +49,8 @@ final class AccessResources {
     void folders(ApiCall call) throws IOException {
         HttpServletRequest request = call.request();
         List<OpenFolder> folders = board.pages().stream()
-                .filter(page -> !Authorizer.needsRole(request)
+                .filter(page -> page.equals(own)
+                        || !Authorizer.needsRole(request)
                         || Authorizer.person(request, page.access()).isPresent())
                 .flatMap(page ->
                         page

@@ -39,7 +39,6 @@ import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -121,8 +120,10 @@ public final class ApiServer implements AutoCloseable {
                 listen(server, address, new ServerConnector(server, 1, 1, new CountingConnections(configuration)));
         Callers callers = new Callers(node.folderAccess());
         connector.addEventListener(callers);
-        ServerConnector secure =
-                https == null ? null : listen(server, https.address(), secure(server, configuration, https));
+        RenewingTls tls = https == null ? null : new RenewingTls(https);
+        ServerConnector secure = https == null || tls == null
+                ? null
+                : listen(server, https.address(), secure(server, configuration, tls));
         // Limit the number of connections, so that enough file descriptors remain for replicating files.
         // Further connections have to wait.
         server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, server));
@@ -137,7 +138,7 @@ public final class ApiServer implements AutoCloseable {
                 access,
                 () -> bound(connector),
                 () -> Optional.ofNullable(secure).map(ApiServer::bound));
-        Routes routes = new Routes(node, overview, events, trends, page, board);
+        Routes routes = new Routes(node, overview, events, trends, page, board, new HttpsServers(node, page, tls));
         context.addServlet(
                 new ServletHolder(new ApiServlet(node, routes, new Authorizer(node, access, callers))), "/*");
         context.setErrorHandler(new PlainErrors());
@@ -171,6 +172,7 @@ public final class ApiServer implements AutoCloseable {
     private static ServerConnector listen(Server server, Address address, ServerConnector connector) {
         connector.setHost(address.host());
         connector.setPort(address.port());
+        connector.setAcceptQueueSize(CONNECTIONS_MAX);
         connector.setIdleTimeout(IDLE_MILLIS);
         server.addConnector(connector);
         return connector;
@@ -200,8 +202,7 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    private static ServerConnector secure(Server server, HttpConfiguration plain, HttpsConfig https) {
-        SslContextFactory.Server tls = new RenewingTls(https);
+    private static ServerConnector secure(Server server, HttpConfiguration plain, RenewingTls tls) {
         HttpConfiguration configuration = new HttpConfiguration(plain);
         // Disable the SNI host check, because clients may connect by an IP address that is not in the
         // certificate.

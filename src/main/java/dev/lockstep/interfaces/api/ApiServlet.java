@@ -51,10 +51,12 @@ final class ApiServlet extends HttpServlet {
         try {
             Route route = route(request);
             switch (authorizer.decide(request, route)) {
-                case Authorizer.Pass pass -> answer(route, pass, request, response);
+                case Authorizer.Pass pass -> admit(route, pass, request, response);
                 case Authorizer.Refusal(int status, String reason) -> {
                     if (status == HttpServletResponse.SC_UNAUTHORIZED) {
                         Authorizer.challenge(request, response);
+                    } else if (status == HttpServletResponse.SC_SERVICE_UNAVAILABLE) {
+                        response.setIntHeader("Retry-After", 1);
                     }
                     ApiCall.error(response, status, reason);
                 }
@@ -130,7 +132,36 @@ final class ApiServlet extends HttpServlet {
         call.error(HttpServletResponse.SC_METHOD_NOT_ALLOWED, "method not allowed; this resource supports " + allowed);
     }
 
-    private void answer(Route route, Authorizer.Pass pass, HttpServletRequest request, HttpServletResponse response)
+    /// Answers a request, unless it comes from a mirror that exceeds the limit on their number.
+    private void admit(Route route, Authorizer.Pass pass, HttpServletRequest request, HttpServletResponse response)
+            throws IOException, InterruptedException {
+        String mirror =
+                ServedMirrors.name(request, pass.person(), pass.clearance()).orElse(null);
+        if (mirror == null) {
+            answer(route, pass, load.share(pass.clearance().isGuest()), request, response);
+        } else if (routes.mirrors().tryEnter(mirror)) {
+            try {
+                answer(route, pass, load.shareOfMirror(), request, response);
+            } finally {
+                routes.mirrors().leave(mirror);
+            }
+        } else {
+            response.setHeader("Retry-After", Long.toString(ServedMirrors.SILENCE_MAX.toSeconds()));
+            response.setHeader("Connection", "close");
+            ApiCall.error(
+                    response,
+                    HttpServletResponse.SC_SERVICE_UNAVAILABLE,
+                    "this server already serves " + ServedMirrors.COUNT_MAX
+                            + " mirrors, which is its limit; use another server");
+        }
+    }
+
+    private void answer(
+            Route route,
+            Authorizer.Pass pass,
+            AdmissionControl.Share share,
+            HttpServletRequest request,
+            HttpServletResponse response)
             throws IOException, InterruptedException {
         boolean isRefused = switch (route.needs()) {
             case NOTHING -> false;
@@ -142,7 +173,7 @@ final class ApiServlet extends HttpServlet {
                     response, HttpServletResponse.SC_CONFLICT, node.refusal().orElseThrow());
             return;
         }
-        try (AdmissionControl.Share share = load.share(pass.clearance().isGuest())) {
+        try (share) {
             int addressBytes = request.getRequestURI().length()
                     + Objects.toString(request.getQueryString(), "").length();
             share.reserve((long) AdmissionControl.PARSED * addressBytes);

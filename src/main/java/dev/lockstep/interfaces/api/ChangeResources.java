@@ -4,38 +4,32 @@ import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
-import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Escaped;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.history.query.Changes;
 import dev.lockstep.history.query.Changes.Answer;
+import dev.lockstep.history.query.SharedPolls;
 import dev.lockstep.interfaces.api.json.Responses;
-import dev.lockstep.interfaces.api.request.AdmissionControl;
 import dev.lockstep.interfaces.api.request.ApiCall;
+import dev.lockstep.interfaces.api.request.Authorizer;
 import dev.lockstep.interfaces.api.request.Clearance;
 import dev.lockstep.interfaces.api.request.PointInTimeParameter;
 import dev.lockstep.interfaces.node.ChangeFilter;
 import dev.lockstep.interfaces.node.Node;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Handles the requests for the change feed of the folder (`/v1/changes`) and for the list of all its current
-/// entries (`/v1/entries`).
+/// Handles the requests for the change feed of the folder (`/v1/changes`).
 final class ChangeResources {
     private static final int LIMIT = 1_000;
     static final int LIMIT_MAX = 10_000;
@@ -45,16 +39,22 @@ final class ChangeResources {
 
     private final Node node;
     private final Changes changes;
+    private final SharedPolls polls;
+    private final ServedMirrors mirrors;
 
-    ChangeResources(Node node) {
+    ChangeResources(Node node, ServedMirrors mirrors) {
         this.node = node;
         this.changes = node.queries().changes();
+        this.polls = new SharedPolls(changes);
+        this.mirrors = mirrors;
     }
-
-    // --- changes ---
 
     void changes(ApiCall call) throws IOException, InterruptedException {
         ChangeFilter filter = new ChangeFilter(call.path(), call.parameters("only"));
+        if (!beginRead(node, call, 0)) {
+            return;
+        }
+        call.response().setHeader(ApiCall.INDEX, Long.toString(changes.known().last()));
         String since = call.request().getParameter("since");
         if (call.request().getParameter("last") != null) {
             int count = (int) call.number("last", 0, 1, LIMIT_MAX);
@@ -73,7 +73,18 @@ final class ChangeResources {
             unknown(changes.known().first(), call);
             return;
         }
-        switch (after(call, index.getAsLong(), filter)) {
+        boolean isMirror = call.request().getHeader(Responses.MIRROR_HEADER) != null
+                && call.isSet("agreed")
+                && call.parameters("only").isEmpty();
+        switch (isMirror ? afterForMirror(call, index.getAsLong(), filter) : after(call, index.getAsLong(), filter)) {
+            case Answer.ChangeBatch _
+            when call.clearance().isRevoked() -> {
+                Authorizer.challenge(call.request(), call.response());
+                call.error(HttpServletResponse.SC_UNAUTHORIZED, "the credential has been revoked");
+            }
+            case Answer.ChangeBatch batch
+            when batch.changes().stream().anyMatch(change -> movesHiddenParent(call, change.line())) ->
+                unknown(batch.index() + 1, call);
             case Answer.ChangeBatch(long last, List<Changes.AgreedChange> found) ->
                 call.json(new Responses.ChangePage(last, shown(call, found)));
             case Answer.Unknown(long first) -> unknown(first, call);
@@ -83,6 +94,50 @@ final class ChangeResources {
                         "this node has not reached the requested log index, and cannot contact a majority of the"
                                 + " nodes");
         }
+    }
+
+    /// Prepares a read that is local by default. Waits for the leader's commit index if the request asks for a
+    /// linearizable read, or if this node has not applied `neededIndex` yet.
+    ///
+    /// @return false if there is no quorum, in which case the error has been sent
+    static boolean beginRead(Node node, ApiCall call, long neededIndex) throws IOException, InterruptedException {
+
+        boolean isLocal = !call.parameters("consistency").contains("linearizable")
+                && neededIndex <= node.queries().changes().known().last();
+        if (isLocal || node.queries().freshness().await(Duration.ZERO)) {
+            call.response().setHeader(Responses.CLUSTER_HEADER, node.cluster());
+            return true;
+        }
+        call.response().setIntHeader("Retry-After", 1);
+        call.error(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "this server has no quorum; try another server");
+        return false;
+    }
+
+    /// Returns whether a change moves a parent of the directory to which the caller is confined. Such a change replaces
+    /// the whole directory, but the caller may not see it.
+    private static boolean movesHiddenParent(ApiCall call, JournalLine line) {
+        return line.from().isPresent()
+                && Stream.of(line.path(), line.from().get())
+                        .anyMatch(path ->
+                                call.clearance().isOutside(path) && call.path().startsWith(path));
+    }
+
+    /// Like [#after], for one of the hundreds of mirrors that may follow the same directory.
+    private Answer afterForMirror(ApiCall call, long index, ChangeFilter filter)
+            throws IOException, InterruptedException {
+        Duration patience = Duration.ofSeconds(call.number("wait", 0, 0, WAIT_SECONDS_MAX));
+        call.load().awaitTurn();
+        Answer answer = changes.after(new Changes.Question(index, filter, true, LIMIT, Duration.ZERO));
+        if (answer instanceof Answer.ChangeBatch batch && batch.changes().isEmpty() && !patience.isZero()) {
+            mirrors.setBehind(call, false);
+            call.load().endTurn();
+            answer = polls.after(call.path(), new Changes.Question(batch.index(), filter, true, LIMIT, patience));
+            call.load().awaitTurn();
+        }
+        mirrors.setBehind(
+                call,
+                !(answer instanceof Answer.ChangeBatch batch && batch.changes().isEmpty()));
+        return answer;
     }
 
     /// Waits until there are changes after `index` (a long poll), and returns them.
@@ -137,6 +192,8 @@ final class ChangeResources {
             // The caller is permitted to see only one of the two paths of this move. Report a deletion if
             // only the old path is visible, and a creation if only the new path is visible.
             what = path == null ? "deleted" : "created";
+            // The same commit may have edited the file at its new path, which must not be revealed.
+            entry = path == null ? line.before().orElseThrow() : entry;
             path = path == null ? from : path;
             from = null;
         }
@@ -158,14 +215,20 @@ final class ChangeResources {
                 line.by().clockMillis() == 0
                         ? null
                         : Instant.ofEpochMilli(line.by().clockMillis()).toString(),
-                change.isPlaced()));
+                change.isPlaced(),
+                entry.content() instanceof Content.Symlink(Bytes target) ? Escaped.of(target) : null,
+                modified(entry.attributes()),
+                entry.attributes().owner(),
+                entry.attributes().group(),
+                entry.id().value(),
+                entry.changed().toString()));
     }
 
     static String name(JournalLine.What what) {
         return what.name().toLowerCase(Locale.ROOT);
     }
 
-    private static String type(Content content) {
+    static String type(Content content) {
         return switch (content) {
             case Content.File _ -> "file";
             case Content.Directory() -> "directory";
@@ -173,86 +236,11 @@ final class ChangeResources {
         };
     }
 
-    private static String mode(Attributes attributes) {
+    static String mode(Attributes attributes) {
         return String.format(Locale.ROOT, "%04o", attributes.mode());
     }
 
-    // --- entries ---
-
-    /// Streams the entries as one JSON object per line. A directory is sent before the entries that it contains.
-    void entries(ApiCall call) throws IOException {
-        RelativePath top = call.path();
-        call.load().reserve(AdmissionControl.STREAM_BYTES);
-        try {
-            node.read(view -> {
-                try {
-                    write(view, top, call);
-                } catch (IOException failed) {
-                    throw new UncheckedIOException(failed);
-                }
-                return true;
-            });
-        } catch (UncheckedIOException failed) {
-            throw Objects.requireNonNull(failed.getCause());
-        }
-    }
-
-    private static void write(Catalog.View view, RelativePath top, ApiCall call) throws IOException {
-        Optional<Entry> found = view.find(top);
-        if (found.isEmpty() && !top.isRoot()) {
-            call.error(HttpServletResponse.SC_NOT_FOUND, top + " does not exist");
-            return;
-        }
-        call.response().setHeader(ApiCall.INDEX, Long.toString(view.appliedIndex()));
-        if (!call.beginStream("application/x-ndjson")) {
-            return;
-        }
-        record Directory(EntryId id, RelativePath path) {}
-        Deque<Directory> left = new ArrayDeque<>();
-        if (found.isPresent()) {
-            write(found.get(), top, call);
-        }
-        if (found.map(entry -> entry.content().isDirectory()).orElse(true)) {
-            left.push(new Directory(found.map(Entry::id).orElse(EntryId.ROOT), top));
-        }
-        while (!left.isEmpty()) {
-            Directory directory = left.pop();
-            if (!call.clearance().mayList(directory.path())) {
-                continue;
-            }
-            view.forEachChild(directory.id(), entry -> {
-                RelativePath path = directory.path().child(entry.name());
-                try {
-                    write(entry, path, call);
-                } catch (IOException failed) {
-                    throw new UncheckedIOException(failed);
-                }
-                if (entry.content().isDirectory()) {
-                    left.push(new Directory(entry.id(), path));
-                }
-            });
-        }
-    }
-
-    private static void write(Entry entry, RelativePath path, ApiCall call) throws IOException {
-        Map<String, @Nullable Object> shown = new LinkedHashMap<>();
-        shown.put("path", path.toString());
-        shown.put("type", type(entry.content()));
-        if (entry.content() instanceof Content.File file) {
-            shown.put("size", file.sizeBytes());
-            shown.put(
-                    "digest",
-                    call.clearance().mayRead(path, entry) ? file.digest().toString() : null);
-        } else if (entry.content() instanceof Content.Symlink(Bytes target)) {
-            shown.put("target", Escaped.of(target));
-        }
-        shown.put("mode", mode(entry.attributes()));
-        shown.put(
-                "modified",
-                Instant.ofEpochSecond(0, entry.attributes().mtimeNanos()).toString());
-        shown.put("owner", entry.attributes().owner());
-        shown.put("group", entry.attributes().group());
-        shown.put("revision", entry.revision().toString());
-        call.line(shown);
+    static String modified(Attributes attributes) {
+        return Instant.ofEpochSecond(0, attributes.mtimeNanos()).toString();
     }
 }

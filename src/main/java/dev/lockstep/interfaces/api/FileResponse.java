@@ -68,7 +68,9 @@ final class FileResponse {
         ByteRange range = ranges == null ? new ByteRange(0, size - 1) : ranges.getFirst();
         call.load().reserve(call.isHead() ? 0 : Math.min(range.getLength(), AdmissionControl.DOWNLOAD_BYTES));
         Optional<String> gone = file.open(call.isHead() ? Extent.NONE : ranges == null ? Extent.WHOLE : Extent.PART);
+        call.load().endTurn();
         if (gone.isPresent()) {
+            response.setHeader("Cache-Control", "no-store");
             call.error(HttpServletResponse.SC_GONE, gone.get());
             return;
         }

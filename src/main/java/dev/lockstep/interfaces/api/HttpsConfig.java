@@ -2,6 +2,7 @@ package dev.lockstep.interfaces.api;
 
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.SavedText;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import java.io.ByteArrayInputStream;
@@ -23,6 +24,7 @@ import java.security.interfaces.RSAKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -84,6 +86,17 @@ public record HttpsConfig(Address address, Path certificate, Path key, KeyStore 
     /// Reads the certificate file and the key file again.
     HttpsConfig renewed() throws InvalidConfiguration {
         return of(address, certificate, key);
+    }
+
+    /// Returns the SHA-256 hash of the certificate, in hexadecimal.
+    String fingerprint() {
+        try {
+            return HexFormat.of()
+                    .formatHex(
+                            Digest.digester().digest(keys.getCertificate(ALIAS).getEncoded()));
+        } catch (GeneralSecurityException unexpected) {
+            throw new IllegalStateException("the certificate passed validation, but cannot be encoded", unexpected);
+        }
     }
 
     /// Returns whether both configurations have the same certificate chain.

@@ -2,6 +2,7 @@ package dev.lockstep.interfaces.api;
 
 import dev.lockstep.cluster.members.Members;
 import dev.lockstep.history.lock.LockState;
+import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.node.status.HistoryStatus;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import dev.lockstep.interfaces.node.status.StageTime;
@@ -34,8 +35,8 @@ final class MetricsText {
         }
     }
 
-    /// The counts since the node started, and the current lag.
-    record Totals(long changes, long sentBytes, long streamFallbacks, long lag) {}
+    /// The counts since the node started, the current lag, and the current mirrors.
+    record Totals(long changes, long sentBytes, long streamFallbacks, long lag, Responses.MirrorCount mirrors) {}
 
     /// Returns the text of all metrics.
     ///
@@ -77,6 +78,7 @@ final class MetricsText {
                 "Number of commits that are not completely written to the folder yet",
                 totals.lag()));
         figures.addAll(locks(locks));
+        figures.addAll(mirrors(totals.mirrors()));
         for (FolderRegistry.Row row : folders) {
             List<Figure> own = row.status() == null ? new ArrayList<>() : figures(row.status());
             own.add(flag(
@@ -226,6 +228,16 @@ final class MetricsText {
                         "lockstep_locks_oldest_seconds",
                         "How long the oldest of the held locks has been held",
                         Duration.ofMillis(nowMillis - oldestMillis)));
+    }
+
+    private static List<Figure> mirrors(Responses.MirrorCount mirrors) {
+        return List.of(
+                gauge("lockstep_mirrors", "Number of mirrors that this node serves", mirrors.served()),
+                gauge("lockstep_mirrors_behind", "Number of mirrors that are fetching changes", mirrors.behind()),
+                gauge(
+                        "lockstep_mirrors_lag_seconds",
+                        "Longest time for which a mirror has been behind",
+                        Duration.ofMillis(mirrors.lagMillis())));
     }
 
     private static List<Figure> undone(UndoneStatus undone) {

@@ -30,6 +30,12 @@ final class RenewingTls extends SslContextFactory.Server {
         return super.newSSLEngine(client);
     }
 
+    /// Returns the fingerprint of the certificate that the next client will get.
+    synchronized String fingerprint() {
+        renew();
+        return shown.fingerprint();
+    }
+
     private synchronized void renew() {
         try {
             HttpsConfig found = shown.renewed();

@@ -9,6 +9,7 @@ import static dev.lockstep.interfaces.api.request.Route.Needs.NOTHING;
 import static dev.lockstep.interfaces.api.request.Route.Needs.WRITER;
 
 import dev.lockstep.interfaces.api.request.Authorizer;
+import dev.lockstep.interfaces.api.request.ClusterAccess;
 import dev.lockstep.interfaces.api.request.Fields;
 import dev.lockstep.interfaces.api.request.Role;
 import dev.lockstep.interfaces.api.request.Route;
@@ -23,11 +24,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The table of all API routes. It defines who may use each route, and which fields of the response a guest (a
-/// local user who is not an administrator) may see. Immutable.
+/// local user who is not an administrator) may see. A credential for one directory is refused on every route
+/// that is not added with [#addConfined]. Thread-safe.
 final class Routes {
     private static final Pattern WITH_PATH = Pattern.compile("(/v1/[a-z]+)(/.*)?");
 
@@ -39,12 +43,14 @@ final class Routes {
     private static final String LISTING = """
             path index deleted deletedFiles{path size time node} isWhole
             entries{name type size files revision mode modified node isConflictCopy}""";
-    private static final String ENTRY = "path type size digest target mode modified owner group revision";
+    private static final String ENTRY =
+            "path type size digest target mode modified owner group revision id changed end";
     private static final String HISTORY = """
             path index current unreached
             revisions{revision what node time type size digest target mode modified from current heldBy gone unfinished}""";
     private static final String CHANGES = """
-            index first error changes{index what path from type size digest mode revision node who time placed}""";
+            index first error changes{index what path from type size digest mode revision node who time placed
+            target modified owner group id changed}""";
     private static final String FOUND = "index found{path type size time isDeleted node}";
     private static final String DELETIONS = "index deletions{index time node path files bytes names}";
     private static final String CONFLICTS = """
@@ -63,7 +69,7 @@ final class Routes {
             isFindingMore toPlace placedEntries misfits conflicts entries fileBytes watch watchedDirectories missing
             olderFolder hasQuorum inSync folder diskBytes freeBytes historyBytes pid receiving{sizeBytes receivedBytes from bytesPerSecond}
             peers{node address matchIndex lag silentMillis} selfCheck{isOn finishedMillis filesLeft repaired}
-            history{completeSince deletedSince prunedEarlyBy erasing}
+            history{completeSince deletedSince prunedEarlyBy erasing} mirrors{served limit behind lagMillis}
             builds{node version commit} noLeases catchingUp{files filesTotal bytes bytesTotal secondsLeft}""";
     private static final String CLUSTER = """
             node version commit now folder entries bytes conflicts tooFewHolders isRedundant committed
@@ -75,6 +81,7 @@ final class Routes {
             watchedDirectories unsupported}""";
     private static final String EVENTS = CLUSTER + " second placed{*} lastMinute{*}";
 
+    private final ServedMirrors mirrors = new ServedMirrors(System::nanoTime);
     private final DashboardFiles dashboard = new DashboardFiles();
     private final List<Route> page = List.of(new Route("GET", "/", ANYBODY, NOTHING, ALLOWED, dashboard::send));
     private final Map<String, List<Route>> byPath = new LinkedHashMap<>();
@@ -85,26 +92,28 @@ final class Routes {
             EventStream events,
             Trends trends,
             FolderPage own,
-            FolderRegistry board) {
+            FolderRegistry board,
+            HttpsServers servers) {
         files(new HistoryResources(node), new WriteResources(node.editing()), new PathResources(node));
         conflicts(new ConflictResources(node.editing(), node.queries().history()));
         locks(new LockResources(node.verification().locks()));
         changes(node, overview);
-        state(new StateResources(node, overview, events, trends, board));
+        state(new StateResources(node, overview, events, trends, board, mirrors));
+        credentials(new CredentialResources(own.access(), new ClusterAccess(node), servers));
         administration(
                 new AdminResources(node, overview),
                 new AccessResources(own, board, () -> own.home(node.address().host()), dashboard));
     }
 
     private void files(HistoryResources reads, WriteResources writes, PathResources paths) {
-        add("GET", "/v1/files/", READ, NOTHING, asOnDisk(Wish.READ, ""), reads::file);
+        addConfined("/v1/files/", "consistency show", asOnDisk(Wish.READ, ""), reads::file);
         add("PUT", "/v1/files/", WRITE, WRITER, asOnDisk(Wish.WRITE, WRITTEN), writes::put);
         add("DELETE", "/v1/files/", WRITE, WRITER, asOnDisk(Wish.DELETE, ""), writes::delete);
         add("GET", "/v1/uploads/", READ, NOTHING, allowed("received"), writes::uploaded);
         add("DELETE", "/v1/uploads/", WRITE, WRITER, ALLOWED, writes::cancel);
-        add("GET", "/v1/list/", READ, NOTHING, asOnDisk(Wish.LIST, LISTING), reads::list);
+        addConfined("/v1/list/", "consistency after limit", asOnDisk(Wish.LIST, LISTING), reads::list);
         add("GET", "/v1/usage/", READ, NOTHING, REFUSED, reads::usage);
-        add("GET", "/v1/archive/", READ, NOTHING, asOnDisk(Wish.LIST, ""), reads::archive);
+        addConfined("/v1/archive/", "consistency name except check", asOnDisk(Wish.LIST, ""), reads::archive);
         add("GET", "/v1/history/", READ, NOTHING, asOnDisk(Wish.READ, HISTORY), reads::log);
         add("POST", "/v1/restore/", WRITE, WRITER, asOnDisk(Wish.RESTORE, WRITTEN), writes::restore);
         add("PUT", "/v1/directories/", WRITE, WRITER, REFUSED, paths::create);
@@ -126,11 +135,17 @@ final class Routes {
     }
 
     private void changes(Node node, ClusterOverview overview) {
-        ChangeResources changes = new ChangeResources(node);
+        ChangeResources changes = new ChangeResources(node, mirrors);
+        TreeResources tree = new TreeResources(node, mirrors);
         JournalResources journal = new JournalResources(node.queries().changes());
         SearchResources search = new SearchResources(node);
-        add("GET", "/v1/changes/", READ, NOTHING, asOnDisk(Wish.LIST, CHANGES), changes::changes);
-        add("GET", "/v1/entries/", READ, NOTHING, asOnDisk(Wish.LIST, ENTRY), changes::entries);
+        addConfined(
+                "/v1/changes/",
+                "consistency since last agreed limit wait",
+                asOnDisk(Wish.LIST, CHANGES),
+                changes::changes);
+        addConfined("/v1/entries/", "consistency at end", asOnDisk(Wish.LIST, ENTRY), tree::entries);
+        addConfined("/v1/contents/", "digest at check", REFUSED, tree::content);
         add("GET", "/v1/placed/", READ, NOTHING, ALLOWED, new PlacedResource(node)::placed);
         add("GET", "/v1/journal/", READ, NOTHING, asOnDisk(Wish.LIST, CHANGES), journal::journal);
         add("GET", "/v1/timeline/", READ, NOTHING, REFUSED, journal::timeline);
@@ -187,12 +202,16 @@ final class Routes {
         add("POST", "/v1/reload", ADMIN, NOTHING, REFUSED, admin::reload);
         add("POST", "/v1/lines", ADMIN, NOTHING, REFUSED, admin::measureLinks);
         add("POST", "/v1/hooks", ADMIN, NOTHING, REFUSED, admin::hooks);
-        add("GET", "/v1/access", READ, NOTHING, REFUSED, access::list);
-        add("POST", "/v1/access/add", ADMIN, NOTHING, REFUSED, access::add);
-        add("POST", "/v1/access/remove", ADMIN, NOTHING, REFUSED, access::remove);
         add("POST", "/v1/access/link", ADMIN, NOTHING, REFUSED, access::link);
         add("GET", "/v1/folders", READ, NOTHING, allowed("folders{folder url isOwn}"), access::folders);
         add("GET", Authorizer.SIGN_IN, ANYBODY, NOTHING, ALLOWED, access::signIn);
+    }
+
+    private void credentials(CredentialResources credentials) {
+        add("GET", "/v1/access", READ, NOTHING, REFUSED, credentials::list);
+        add("POST", "/v1/access/add", ADMIN, NOTHING, REFUSED, credentials::add);
+        add("POST", "/v1/access/add-everywhere", ADMIN, NOTHING, REFUSED, credentials::addEverywhere);
+        add("POST", "/v1/access/remove", ADMIN, NOTHING, REFUSED, credentials::remove);
     }
 
     private static GuestRule allowed(String fields) {
@@ -206,6 +225,20 @@ final class Routes {
     private void add(
             String method, String path, Role role, Route.Needs needs, GuestRule guests, Route.Handler handler) {
         byPath.computeIfAbsent(path, _ -> new ArrayList<>()).add(new Route(method, path, role, needs, guests, handler));
+    }
+
+    /// Adds a `GET` route that a credential for one directory may use, for the paths in that directory.
+    ///
+    /// @param parameters the query parameters that cannot reveal anything from outside the path. For example,
+    ///     `revision` could select a version from before the file was moved into the directory
+    private void addConfined(String path, String parameters, GuestRule guests, Route.Handler handler) {
+        byPath.computeIfAbsent(path, _ -> new ArrayList<>())
+                .add(new Route(
+                        "GET", path, READ, NOTHING, guests, handler, Optional.of(Set.of(parameters.split(" ")))));
+    }
+
+    ServedMirrors mirrors() {
+        return mirrors;
     }
 
     /// Returns all API routes. The static files of the dashboard are not included.

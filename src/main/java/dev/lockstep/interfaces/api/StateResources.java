@@ -38,8 +38,16 @@ final class StateResources {
     private final EventStream events;
     private final Trends trends;
     private final FolderRegistry board;
+    private final ServedMirrors mirrors;
 
-    StateResources(Node node, ClusterOverview overview, EventStream events, Trends trends, FolderRegistry board) {
+    StateResources(
+            Node node,
+            ClusterOverview overview,
+            EventStream events,
+            Trends trends,
+            FolderRegistry board,
+            ServedMirrors mirrors) {
+        this.mirrors = mirrors;
         this.trends = trends;
         this.node = node;
         this.overview = overview;
@@ -70,12 +78,21 @@ final class StateResources {
                         node.members(),
                         node.stageTimes(),
                         node.longestTask(),
-                        new MetricsText.Totals(trends.changes(), node.sentBytes(), node.streamFallbacks(), node.lag()),
+                        new MetricsText.Totals(
+                                trends.changes(),
+                                node.sentBytes(),
+                                node.streamFallbacks(),
+                                node.lag(),
+                                mirrors.count()),
                         node.verification().locks().holders(),
                         board.rows(status)));
     }
 
-    private record Status(@JsonUnwrapped NodeStatus own, List<MemberBuild> builds, List<LockState.Holder> locks) {}
+    private record Status(
+            @JsonUnwrapped NodeStatus own,
+            List<MemberBuild> builds,
+            List<LockState.Holder> locks,
+            Responses.MirrorCount mirrors) {}
 
     void status(ApiCall call) throws IOException {
         call.json(new Status(
@@ -85,7 +102,8 @@ final class StateResources {
                         .toList(),
                 node.verification().locks().holders().stream()
                         .limit(LOCKS_SHOWN)
-                        .toList()));
+                        .toList(),
+                mirrors.count()));
     }
 
     void trends(ApiCall call) throws IOException {

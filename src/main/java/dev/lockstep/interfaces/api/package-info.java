@@ -2,7 +2,7 @@
 /// requests. The outputs are JSON, file contents, Prometheus metrics and the static files of the dashboard. This
 /// package contains no replication logic.
 ///
-/// May use `api.json`, `api.request`, `catalog`, `catalog.records`, `edit`, `erase`, `lock`, `members`,
+/// May use `api.json`, `api.request`, `catalog`, `catalog.records`, `edit`, `erase`, `index`, `lock`, `members`,
 /// `members.survey`, `node`, `node.checks`, `node.config`, `node.status`, `overview`, `query`, `rewind`, `state`
 /// and `verify`.
 @NullMarked

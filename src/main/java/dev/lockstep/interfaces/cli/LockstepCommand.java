@@ -36,6 +36,7 @@ import dev.lockstep.interfaces.cli.hooks.HooksCommand;
 import dev.lockstep.interfaces.cli.locks.LockCommand;
 import dev.lockstep.interfaces.cli.locks.LocksCommand;
 import dev.lockstep.interfaces.cli.locks.OnceCommand;
+import dev.lockstep.interfaces.cli.mirror.MirrorCommand;
 import dev.lockstep.interfaces.cli.places.PlaceCommand;
 import dev.lockstep.interfaces.cli.server.ConfigCommand;
 import dev.lockstep.interfaces.cli.server.FoldersCommand;
@@ -94,6 +95,7 @@ public final class LockstepCommand {
             LockCommand.class,
             OnceCommand.class,
             LocksCommand.class,
+            MirrorCommand.class,
             VerifyCommand.class,
             DoctorCommand.class,
             DashboardCommand.class,

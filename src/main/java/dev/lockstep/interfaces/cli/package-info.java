@@ -3,7 +3,7 @@
 /// error, and an exit status. The other commands are in the subpackages, one class for each command.
 ///
 /// May use `cli.admin`, `cli.client`, `cli.config`, `cli.demo`, `cli.files`, `cli.health`, `cli.hooks`,
-/// `cli.locks`, `cli.places`, `cli.server`, `cli.text`, `cli.volumes` and `query`.
+/// `cli.locks`, `cli.mirror`, `cli.places`, `cli.server`, `cli.text`, `cli.volumes` and `query`.
 @NullMarked
 package dev.lockstep.interfaces.cli;
 

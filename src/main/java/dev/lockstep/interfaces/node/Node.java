@@ -156,6 +156,11 @@ public final class Node implements AutoCloseable {
         return config.node();
     }
 
+    /// Returns the id of the cluster, which `lockstep recover` changes.
+    public String cluster() {
+        return endpoint.identity().cluster() + "." + Long.toHexString(members().recovery());
+    }
+
     public Members members() {
         return agreement.members();
     }

@@ -92,6 +92,15 @@ public final class LoneNode implements AutoCloseable {
         return client.send(order, HttpResponse.BodyHandlers.ofString());
     }
 
+    /// Creates a credential that is confined to a directory, and returns its secret.
+    public String grant(String name, String directory) throws IOException, InterruptedException {
+        HttpResponse<String> added = post(
+                "/v1/access/add-everywhere",
+                "{\"name\":\"%s\",\"role\":\"read\",\"path\":\"%s\"}".formatted(name, directory));
+        assertThat(added.statusCode()).as(added.body()).isEqualTo(200);
+        return JsonMapper.shared().readTree(added.body()).path("secret").asString();
+    }
+
     /// Writes a file at each path, with the path as its content, and waits until the files are committed.
     public void write(String... paths) throws IOException, InterruptedException {
         for (String path : paths) {

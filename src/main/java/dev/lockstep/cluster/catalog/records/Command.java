@@ -71,6 +71,35 @@ public sealed interface Command {
         }
     }
 
+    /// Records that the cluster was recovered from the loss of a majority, which may have reused log indexes.
+    ///
+    /// @param id a random number, by which clients notice the recovery
+    record NoteRecovery(long id) implements Command {}
+
+    /// Creates, replaces or revokes the API credential with this name.
+    ///
+    /// @param next empty to revoke the credential
+    record SetCredential(String name, Optional<ClusterCredential> next) implements Command {
+        public SetCredential {
+            if (!next.map(ClusterCredential::name).orElse(name).equals(name)) {
+                throw new IllegalArgumentException("the credential is not named " + name);
+            }
+        }
+
+        Wire.CredentialChange message() {
+            Wire.CredentialChange.Builder message =
+                    Wire.CredentialChange.newBuilder().setName(name);
+            next.map(ClusterCredential::message).ifPresent(message::setNext);
+            return message.build();
+        }
+
+        static SetCredential of(Wire.CredentialChange message) {
+            return new SetCredential(
+                    message.getName(),
+                    message.hasNext() ? Optional.of(ClusterCredential.of(message.getNext())) : Optional.empty());
+        }
+    }
+
     /// Advances the removal of a voter by replacing the [VoterRemoval] record (compare-and-set). The command has
     /// no effect if another command has replaced the record first.
     ///

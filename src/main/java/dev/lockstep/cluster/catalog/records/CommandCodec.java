@@ -72,6 +72,12 @@ public final class CommandCodec {
     /// The first log format that supports [Command.SwapLock].
     public static final int LOCKS = 6;
 
+    /// The first log format that supports [Command.SetCredential].
+    public static final int CREDENTIALS = 6;
+
+    /// The first log format that supports [Command.NoteRecovery].
+    public static final int RECOVERIES = 6;
+
     private static final int BY_NUMBER = 1;
 
     /// The flags that a change can have, in the order of their bits. The flag at index 0 is encoded as bit 0, and
@@ -107,6 +113,9 @@ public final class CommandCodec {
                         .setStore(store.value()));
             case Command.UseOwnerNumbers() -> message.setOwners(BY_NUMBER);
             case Command.SwapLock swap -> message.setLock(swap.message().toByteString());
+            case Command.NoteRecovery(long id) -> message.setRecovery(id);
+            case Command.SetCredential change ->
+                message.setCredential(change.message().toByteString());
             case Command.ReplicateAttributes(AttributeSelection selection) ->
                 message.setExtendedAttributes(selection.number());
             case Command.ChangeHistory(HistoryCommand history) ->
@@ -133,6 +142,8 @@ public final class CommandCodec {
             case Command.ChangeHistory _ -> HISTORY_COMMANDS;
             case Command.StepRemoval _ -> REMOVALS;
             case Command.SwapLock _ -> LOCKS;
+            case Command.NoteRecovery _ -> RECOVERIES;
+            case Command.SetCredential _ -> CREDENTIALS;
         };
     }
 
@@ -222,6 +233,13 @@ public final class CommandCodec {
             Wire.HistoryCommand history =
                     Messages.decode(Wire.HistoryCommand.parser(), Messages.copy(command.getHistory()));
             return Optional.of(new Command.ChangeHistory(HistoryCommandCodec.command(history)));
+        }
+        if (format >= CREDENTIALS && command.hasCredential()) {
+            return Optional.of(Command.SetCredential.of(
+                    Messages.decode(Wire.CredentialChange.parser(), Messages.copy(command.getCredential()))));
+        }
+        if (format >= RECOVERIES && command.hasRecovery()) {
+            return Optional.of(new Command.NoteRecovery(command.getRecovery()));
         }
         if (format >= LOCKS && command.hasLock()) {
             return Optional.of(

@@ -39,6 +39,12 @@ public final class Keys {
 
     public static final byte LOCK_RUN = 'R';
 
+    /// The key prefix of a [ClusterCredential]. The digest of the secret follows.
+    public static final byte CREDENTIAL = 'C';
+
+    /// The key of the id of the last [Command.NoteRecovery].
+    public static final Bytes RECOVERY = Bytes.utf8("E");
+
     static final byte ANSWER = 'w';
     public static final byte CONFLICT_COPY = 'x';
     /// The key prefix of the index of deleted entries, sorted by their last path.

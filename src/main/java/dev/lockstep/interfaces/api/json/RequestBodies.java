@@ -94,6 +94,16 @@ public final class RequestBodies {
     /// @param secret the secret to use, or empty to let the node generate a secret
     public record Grant(String name, String role, String secret) {}
 
+    /// Creates a credential that all servers accept.
+    ///
+    /// @param secret the secret to use, or empty to let the node generate a secret
+    /// @param path the directory to which the credential is confined, or null if it is not confined
+    public record ClusterGrant(
+            String name,
+            String role,
+            String secret,
+            @Nullable String path) {}
+
     public record Revoke(String name) {}
 
     /// Requests a sign-in link for a browser.

@@ -19,6 +19,12 @@ import org.jspecify.annotations.Nullable;
 /// with [RecordJson]. Some other response records are defined in the package that produces their data. The fields
 /// are documented in docs/openapi.yaml.
 public final class Responses {
+    /// The request header in which a mirror sends a random id, so that servers can count their mirrors.
+    public static final String MIRROR_HEADER = "Lockstep-Mirror";
+
+    /// The response header that identifies the cluster. A log index is meaningful only within one cluster.
+    public static final String CLUSTER_HEADER = "Lockstep-Cluster";
+
     private Responses() {}
 
     /// The body of every error response.
@@ -67,7 +73,29 @@ public final class Responses {
 
     public record Credentials(List<Granted> access) {}
 
-    public record Granted(String name, String role) {}
+    /// @param path the directory to which the credential is confined; null if it is not confined
+    public record Granted(
+            String name,
+            String role,
+            boolean allServers,
+            @Nullable String path) {}
+
+    /// A new credential that all servers accept.
+    ///
+    /// @param servers the servers that respond and have HTTPS
+    public record SharedSecret(String secret, List<HttpsServer> servers) {}
+
+    /// @param fingerprint the SHA-256 hash of the server's certificate, in hexadecimal
+    public record HttpsServer(String url, String fingerprint) {}
+
+    /// The mirrors that use one node.
+    ///
+    /// @param behind the number of mirrors that are fetching or applying changes
+    /// @param lagMillis the longest time for which one of them has been behind
+    public record MirrorCount(int served, int limit, int behind, long lagMillis) {}
+
+    /// The part of `/v1/status` that is about mirrors.
+    public record MirrorStatus(MirrorCount mirrors) {}
 
     public record Roster(List<ListedMember> members, boolean hasJoined) {}
 
@@ -132,6 +160,8 @@ public final class Responses {
     /// @param time the time of the change, by the clock of the node that proposed it
     /// @param placed whether the responding node has written the change to its folder. Always null in journal
     ///     responses.
+    /// @param id identifies the entry across renames
+    /// @param changed the revision that last changed the entry's content, attributes or path
     public record ChangeLine(
             long index,
             String what,
@@ -145,7 +175,13 @@ public final class Responses {
             String node,
             @Nullable String who,
             @Nullable String time,
-            @Nullable Boolean placed) {
+            @Nullable Boolean placed,
+            @Nullable String target,
+            @Nullable String modified,
+            @Nullable String owner,
+            @Nullable String group,
+            @Nullable Long id,
+            @Nullable String changed) {
         public static final String ERASED = "erased";
 
         /// Converts an erasure of old file versions into a change for the journal. The change refers to the
@@ -164,11 +200,19 @@ public final class Responses {
                     erasure.by().node().value(),
                     erasure.person().isEmpty() ? null : erasure.person(),
                     Instant.ofEpochMilli(erasure.by().clockMillis()).toString(),
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
                     null);
         }
 
         public ChangeLine ofJournal() {
-            return new ChangeLine(index, what, path, from, type, size, digest, mode, revision, node, who, time, null);
+            return new ChangeLine(
+                    index, what, path, from, type, size, digest, mode, revision, node, who, time, null, target,
+                    modified, owner, group, id, changed);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.lockstep.interfaces.api.request;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.cluster.catalog.records.ClusterCredential;
 import dev.lockstep.disk.state.CheckedFile;
 import dev.lockstep.disk.state.DurableFiles;
 import java.io.IOException;
@@ -28,7 +29,6 @@ public final class Access {
     private static final int SECRET_BYTES = 32;
     private static final Pattern SECRET = Pattern.compile("[0-9a-f]{" + 2 * SECRET_BYTES + "}");
     private static final String FILE = "access";
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     private final DurableFiles files;
     private final Path state;
@@ -77,13 +77,8 @@ public final class Access {
     /// Creates or replaces a credential, using a secret that the caller supplies. This lets several folders of
     /// one server accept the same secret.
     public synchronized String add(String name, Role role, String secret) throws IOException {
-        requireName(name);
-        if (!SECRET.matcher(secret).matches()) {
-            throw new IllegalArgumentException("invalid secret; use a secret that `lockstep access add` has printed");
-        }
-        if (ofSecret(secret).filter(owner -> !owner.name().equals(name)).isPresent()) {
-            throw new IllegalArgumentException("another credential already uses this secret");
-        }
+        ClusterCredential.requireName(name);
+        requireUsable(secret, name);
         if (credentials.size() >= CREDENTIALS_MAX && !credentials.containsKey(name)) {
             throw new IllegalArgumentException(
                     "the limit of " + CREDENTIALS_MAX + " credentials is reached; remove a credential first");
@@ -93,10 +88,13 @@ public final class Access {
         return secret;
     }
 
-    private static void requireName(String name) {
-        if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "a name must consist of 1 to 64 letters, digits, dots, hyphens and underscores");
+    /// Checks that a secret is well-formed, and that no credential with another name has it.
+    public void requireUsable(String secret, String name) {
+        if (!SECRET.matcher(secret).matches()) {
+            throw new IllegalArgumentException("invalid secret; use a secret that `lockstep access add` has printed");
+        }
+        if (ofSecret(secret).filter(owner -> !owner.name().equals(name)).isPresent()) {
+            throw new IllegalArgumentException("another credential already uses this secret");
         }
     }
 
@@ -137,7 +135,7 @@ public final class Access {
 
     /// Creates a one-time sign-in link for a browser, and returns the secret of the link.
     public synchronized String link(Person person) {
-        requireName(person.name());
+        ClusterCredential.requireName(person.name());
         return remember(links, person, LINK_LIFE);
     }
 
@@ -173,11 +171,12 @@ public final class Access {
                 .map(Ticket::person);
     }
 
-    private static Digest digest(String secret) {
+    public static Digest digest(String secret) {
         return Digest.of(Bytes.utf8(secret));
     }
 
-    private static String secret() {
+    /// Generates a random secret.
+    public static String secret() {
         byte[] secret = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(secret);
         return HexFormat.of().formatHex(secret);

@@ -16,18 +16,23 @@ public final class AdmissionControl {
     public static final int PARSED = 32;
 
     private static final int BYTES_MAX = 32 << 20;
-    /// Guests (unprivileged local users) may use only three quarters of the heap limit. The rest is reserved for
-    /// administrators and for clients with credentials.
+    /// Guests (unprivileged local users) and mirrors may use only three quarters of the heap limit. The rest is
+    /// reserved for administrators and for other clients with credentials.
     private static final int GUEST_BYTES_MAX = BYTES_MAX / 4 * 3;
     private static final int LITTLE_BYTES = 16 << 10;
     /// The maximum number of large responses, such as directory listings, that are built concurrently. Each such
     /// response can use several megabytes until it is serialized.
     private static final int TURNS = 3;
+    /// The maximum number of mirrors whose requests use a processor at the same time. Hundreds of mirrors react to
+    /// each change at once, and would otherwise take the processors away from replication.
+    private static final int MIRROR_TURNS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 2, 4);
+
     private static final long TURN_SECONDS_MAX = 10;
 
     private final Semaphore all = new Semaphore(BYTES_MAX);
     private final Semaphore ofGuests = new Semaphore(GUEST_BYTES_MAX);
-    private final Semaphore turns = new Semaphore(TURNS, true);
+    private final Semaphore usualTurns = new Semaphore(TURNS, true);
+    private final Semaphore mirrorTurns = new Semaphore(MIRROR_TURNS, true);
 
     /// Thrown when the node has no capacity for a request at the moment.
     public static final class Busy extends IOException {
@@ -37,17 +42,23 @@ public final class AdmissionControl {
     }
 
     public Share share(boolean isGuest) {
-        return new Share(isGuest);
+        return new Share(isGuest, usualTurns);
+    }
+
+    public Share shareOfMirror() {
+        return new Share(true, mirrorTurns);
     }
 
     /// The resources that one request has reserved: heap memory, and possibly a permit to build a large response.
     /// Only the thread of that request uses this object.
     public final class Share implements AutoCloseable {
         private final boolean isGuest;
+        private final Semaphore turns;
         private int reserved;
         private boolean hasTurn;
 
-        private Share(boolean isGuest) {
+        private Share(boolean isGuest, Semaphore turns) {
+            this.turns = turns;
             this.isGuest = isGuest;
         }
 
@@ -76,9 +87,16 @@ public final class AdmissionControl {
             }
         }
 
+        /// Takes a permit again after [#endTurn], without a timeout, because a response that has begun cannot be
+        /// refused.
+        public void resumeTurn() throws InterruptedException {
+            turns.acquire();
+            hasTurn = true;
+        }
+
         /// Releases the permit from [#awaitTurn]. Call this before sending the response, so that a slow client
         /// cannot keep the permit.
-        void endTurn() {
+        public void endTurn() {
             turns.release(hasTurn ? 1 : 0);
             hasTurn = false;
         }

@@ -152,7 +152,8 @@ public final class ApiCall {
         response.getOutputStream().write('\n');
     }
 
-    private byte[] serialize(Object value) {
+    /// Converts a value to JSON, without the fields that the caller may not see.
+    public byte[] serialize(Object value) {
         JsonMapper json = JsonMapper.shared();
         Fields shown = pass.shown();
         return json.writeValueAsBytes(shown == null ? value : shown.shown(json.valueToTree(value)));

@@ -1,5 +1,7 @@
 package dev.lockstep.interfaces.api.request;
 
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.records.ClusterCredential;
 import dev.lockstep.interfaces.node.Node;
 import dev.lockstep.interfaces.node.checks.FolderAccess;
 import dev.lockstep.interfaces.node.checks.FolderAccess.Wish;
@@ -11,6 +13,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. Requests from other websites are refused (CSRF). Plain HTTP requests for a host name other than loopback
 ///    are also refused (DNS rebinding).
-/// 2. A request that uses TLS or sends a credential needs a [Role], which [Access] looks up. This covers all
-///    requests from other machines.
+/// 2. A request that uses TLS or sends a credential needs a [Role], which [Access] or [ClusterAccess] looks up.
+///    This covers all requests from other machines. A credential for one directory (a *confined* credential) may
+///    use only the routes and parameters that are marked for it, and only for paths in that directory.
 /// 3. For any other request, the kernel identifies the local user ([Callers]). Root, the node's own user and the
 ///    members of the group `lockstep` may do everything. All other users are guests: [Clearance] limits them to
 ///    the files that the file permissions allow, and [Fields] filters their responses. A request that is
@@ -39,6 +43,7 @@ public final class Authorizer {
 
     private final Node node;
     private final Access access;
+    private final ClusterAccess clusterAccess;
     private final Callers callers;
 
     public sealed interface Decision {}
@@ -57,6 +62,7 @@ public final class Authorizer {
     public Authorizer(Node node, Access access, Callers callers) {
         this.node = node;
         this.access = access;
+        this.clusterAccess = new ClusterAccess(node);
         this.callers = callers;
     }
 
@@ -84,7 +90,7 @@ public final class Authorizer {
     }
 
     private Pass pass(Person person) {
-        return new Pass(person, new Clearance(node, OptionalInt.empty()), null);
+        return new Pass(person, new Clearance(node, OptionalInt.empty(), null), null);
     }
 
     /// Returns whether a `Host` header names the loopback address. Any port is accepted, because an `ssh -L`
@@ -126,7 +132,7 @@ public final class Authorizer {
         String name = node.folderAccess().name(user.getAsInt());
         return node.folderAccess().isAdministrator(user.getAsInt())
                 ? pass(new Person(name, Role.ADMIN))
-                : asGuest(request, route, new Person(name, null), new Clearance(node, user));
+                : asGuest(request, route, new Person(name, null), new Clearance(node, user, null));
     }
 
     private static Decision asGuest(HttpServletRequest request, Route route, Person guest, Clearance clearance)
@@ -147,24 +153,70 @@ public final class Authorizer {
         };
     }
 
-    private Decision byRole(HttpServletRequest request, Route route) {
-        Person person = person(request, access).orElse(null);
-        if (person == null) {
-            return new Refusal(
-                    HttpServletResponse.SC_UNAUTHORIZED,
-                    "sign in with the link that `lockstep dashboard` prints, or send a secret from `lockstep access"
-                            + " add` as a bearer token");
+    private Decision byRole(HttpServletRequest request, Route route) throws InterruptedException {
+        Optional<Person> person = person(request, access);
+        if (person.isPresent()) {
+            return withRole(pass(person.get()), route);
         }
-        return person.may(route.role())
-                ? pass(person)
-                : forbidden("this request requires the role " + route.role() + ", but your role is " + person.role());
+        Optional<String> secret = secret(request);
+        if (secret.isEmpty()) {
+            return unauthorized();
+        }
+        return switch (clusterAccess.check(Access.digest(secret.get()))) {
+            case ClusterAccess.Authentication.Accepted(ClusterCredential credential) ->
+                byClusterCredential(request, route, credential);
+            case ClusterAccess.Authentication.Unknown() -> unauthorized();
+            case ClusterAccess.Authentication.NoQuorum() ->
+                new Refusal(
+                        HttpServletResponse.SC_SERVICE_UNAVAILABLE,
+                        "this server has no quorum, so it cannot check the credential; try another server");
+        };
     }
 
-    /// Returns the person that the credential or session of the request belongs to.
+    private static Refusal unauthorized() {
+        return new Refusal(
+                HttpServletResponse.SC_UNAUTHORIZED,
+                "sign in with the link that `lockstep dashboard` prints, or send a secret from `lockstep access"
+                        + " add` as a bearer token");
+    }
+
+    private static Decision withRole(Pass pass, Route route) {
+        return pass.person().may(route.role())
+                ? pass
+                : forbidden("this request requires the role " + route.role() + ", but your role is "
+                        + pass.person().role());
+    }
+
+    private Decision byClusterCredential(HttpServletRequest request, Route route, ClusterCredential credential) {
+        Pass pass = new Pass(
+                new Person(credential.name(), Role.parse(credential.role())),
+                new Clearance(node, OptionalInt.empty(), credential),
+                null);
+        RelativePath directory = credential.directory().orElse(null);
+        if (directory == null) {
+            return withRole(pass, route);
+        }
+        Set<String> parameters = route.confinedParameters().orElse(null);
+        if (parameters == null || !PathParameter.of(request).startsWith(directory)) {
+            return forbidden("this credential may only read the files in /" + directory);
+        }
+        return parameters.containsAll(request.getParameterMap().keySet())
+                ? withRole(pass, route)
+                : forbidden("a credential for one directory may use only these parameters: "
+                        + String.join(", ", new TreeSet<>(parameters)));
+    }
+
+    private static Optional<String> secret(HttpServletRequest request) {
+        return Optional.ofNullable(request.getHeader("Authorization"))
+                .filter(header -> header.regionMatches(true, 0, BEARER, 0, BEARER.length()))
+                .map(header -> header.substring(BEARER.length()).strip());
+    }
+
+    /// Returns the person that the request's session, or its credential of this node, belongs to.
     public static Optional<Person> person(HttpServletRequest request, Access access) {
-        String authorization = request.getHeader("Authorization");
-        if (authorization != null && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
-            return access.ofSecret(authorization.substring(BEARER.length()).strip());
+        Optional<String> secret = secret(request);
+        if (secret.isPresent()) {
+            return access.ofSecret(secret.get());
         }
         return Stream.ofNullable(request.getCookies())
                 .flatMap(Stream::of)

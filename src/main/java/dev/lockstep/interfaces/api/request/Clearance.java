@@ -8,6 +8,7 @@ import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.ClusterCredential;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.history.edit.FileWriter;
 import dev.lockstep.history.edit.NewAttributes;
@@ -26,9 +27,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which files the sender of one request may see and change. A sender with a role may access all files. A
-/// guest (a local user without a role) may access only the files that the file permissions allow. Only the thread
-/// of the request uses this object.
+/// Decides which files the sender of one request may see and change. A sender with a role may access all files,
+/// unless the credential is confined to one directory. A guest (a local user without a role) may access only the
+/// files that the file permissions allow. Only the thread of the request uses this object.
 public final class Clearance {
     private static final int TRIES_MAX = 3;
     private static final int CACHED_MAX = 10_000;
@@ -38,6 +39,7 @@ public final class Clearance {
     private final FolderAccess access;
     private final boolean isGuest;
     private final int user;
+    private final @Nullable ClusterCredential credential;
     private final Map<RelativePath, Boolean> listed = new HashMap<>();
     private @Nullable Permit permit;
 
@@ -47,7 +49,9 @@ public final class Clearance {
     private record Permit(Wish wish, RelativePath path, Optional<Revision> revision, List<Revision> changes) {}
 
     /// @param guest the user id if the sender is a guest, or empty if the sender has a role
-    Clearance(Node node, OptionalInt guest) {
+    /// @param credential the sender's credential, if it is one that all servers accept
+    Clearance(Node node, OptionalInt guest, @Nullable ClusterCredential credential) {
+        this.credential = credential;
         this.node = node;
         this.access = node.folderAccess();
         this.isGuest = guest.isPresent();
@@ -56,6 +60,22 @@ public final class Clearance {
 
     public boolean isGuest() {
         return isGuest;
+    }
+
+    /// Returns whether the sender's credential is valid for only one directory.
+    public boolean isConfined() {
+        return credential != null && credential.directory().isPresent();
+    }
+
+    /// Returns whether a path is outside the directory to which the sender is confined.
+    public boolean isOutside(RelativePath path) {
+        return credential != null && !path.startsWith(credential.directory().orElse(RelativePath.ROOT));
+    }
+
+    /// Returns whether the cluster has revoked the sender's credential since the request began.
+    public boolean isRevoked() {
+        return credential != null
+                && !new ClusterAccess(node).withSecret(credential.secret()).equals(Optional.of(credential));
     }
 
     // --- the path of the request ---
@@ -158,7 +178,7 @@ public final class Clearance {
     /// it.
     boolean mayFind(RelativePath path) {
         if (!isGuest) {
-            return true;
+            return !isOutside(path);
         }
         RelativePath known = permit == null ? RelativePath.ROOT : permit.path();
         RelativePath directory = path.parent();
@@ -198,7 +218,7 @@ public final class Clearance {
     /// since `logIndex`, or if `entry` is still at that path.
     public boolean maySee(RelativePath path, long logIndex, Optional<EntryId> entry) {
         if (!isGuest || !mayFind(path)) {
-            return !isGuest;
+            return mayFind(path);
         }
         List<Revision> above = access.changes(path.parent());
         boolean isAsThen =

@@ -31,7 +31,7 @@ public final class PathParameter {
     ///
     /// @param raw the part of the URI after the resource name and its slash, or empty for the folder itself
     /// @throws IllegalArgumentException if the text is not a valid path in the folder
-    static RelativePath decode(String raw) {
+    public static RelativePath decode(String raw) {
         if (raw.isEmpty()) {
             return RelativePath.ROOT;
         }

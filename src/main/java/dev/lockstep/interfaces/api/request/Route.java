@@ -2,6 +2,8 @@ package dev.lockstep.interfaces.api.request;
 
 import dev.lockstep.interfaces.node.checks.FolderAccess.Wish;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
 
 /// One entry of the route table in `Routes`.
 ///
@@ -10,7 +12,21 @@ import java.io.IOException;
 ///     `/v1/files/PATH`.
 /// @param role the lowest role that may use the route
 /// @param guests the rule for local users who have no role
-public record Route(String method, String path, Role role, Needs needs, GuestRule guests, Handler handler) {
+/// @param confinedParameters the query parameters that a credential for one directory may use. If absent, the
+///     route refuses such credentials
+public record Route(
+        String method,
+        String path,
+        Role role,
+        Needs needs,
+        GuestRule guests,
+        Handler handler,
+        Optional<Set<String>> confinedParameters) {
+    /// Creates a route that refuses credentials for one directory.
+    public Route(String method, String path, Role role, Needs needs, GuestRule guests, Handler handler) {
+        this(method, path, role, needs, guests, handler, Optional.empty());
+    }
+
     /// The capability that a node needs to serve a route. A node that lacks the capability refuses the request.
     public enum Needs {
         NOTHING,

@@ -4,14 +4,21 @@ import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.config.Folders;
 import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.ShellWord;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,7 +29,7 @@ import picocli.CommandLine.Parameters;
         description = "List or change the credentials that programs on other machines use to access this node's API.",
         subcommands = {AccessCommand.Add.class, AccessCommand.Remove.class})
 public final class AccessCommand implements Callable<Integer> {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Mixin
     private ApiOptions api = new ApiOptions();
@@ -41,7 +48,9 @@ public final class AccessCommand implements Callable<Integer> {
                 return ExitCode.OK;
             }
             for (Responses.Granted one : all) {
-                System.out.printf("%-20s %s%n", one.name(), one.role());
+                String scope = (one.allServers() ? "  on all servers" : "")
+                        + (one.path() == null ? "" : ", only /" + one.path());
+                System.out.printf("%-20s %s%s%n", one.name(), one.role(), scope);
             }
             return ExitCode.OK;
         });
@@ -67,21 +76,77 @@ public final class AccessCommand implements Callable<Integer> {
                 description = "Create the credential for all folders of this server, with the same secret.")
         private boolean isForAll;
 
+        @Option(
+                names = "--all-servers",
+                description = "Make the credential valid on all servers, including those that are down or join later.")
+        private boolean isEverywhere;
+
+        @Option(
+                names = "--path",
+                paramLabel = "DIRECTORY",
+                description =
+                        "Allow only reading this directory of the folder, and print the command that mirrors it. This implies --all-servers.")
+        private @Nullable String path;
+
         @Override
         public Integer call() throws InterruptedException {
             return ApiOptions.guarded(() -> {
+                if (path != null && (isForAll || path.isEmpty())) {
+                    throw new IllegalArgumentException(
+                            "--path needs the name of a directory, and cannot be combined with --all-folders");
+                }
                 // Connect to all nodes first, so that nothing is changed if one of them does not respond.
                 List<ApiClient> nodes = new ArrayList<>();
                 for (ApiOptions one : isForAll ? api.ofAllFolders() : List.of(api)) {
                     nodes.add(one.connect());
                 }
                 try {
-                    System.out.println(add(nodes));
+                    System.out.println(isEverywhere || path != null ? addEverywhere(nodes) : add(nodes));
                     return ExitCode.OK;
                 } catch (ApiClient.Refused refused) {
                     throw new IOException(refused.getMessage(), refused);
                 }
             });
+        }
+
+        /// Adds the credential to the cluster of each node, and returns its secret.
+        private String addEverywhere(List<ApiClient> nodes) throws IOException {
+            String secret = "";
+            for (ApiClient node : nodes) {
+                String directory = path == null ? null : PathResolver.find(path, Path.of(""), node);
+                ApiClient.Answer answer = node.post(
+                        "/v1/access/add-everywhere",
+                        new RequestBodies.ClusterGrant(name, role, secret, directory),
+                        TIMEOUT);
+                if (answer.statusCode() == HttpURLConnection.HTTP_NOT_FOUND) {
+                    throw new IOException("the node at " + node.address()
+                            + " is too old for --path and --all-servers; upgrade and restart it first");
+                }
+                Responses.SharedSecret added = answer.as(Responses.SharedSecret.class);
+                secret = added.secret();
+                if (directory != null) {
+                    System.err.println("lockstep: " + howToMirror(directory, added.servers()));
+                }
+            }
+            return secret;
+        }
+
+        private static String howToMirror(String directory, List<Responses.HttpsServer> servers) {
+            if (servers.isEmpty()) {
+                return "warning: no server has the setting https, so mirrors on other machines cannot connect yet; see docs/mirror.md";
+            }
+            List<String> words = new ArrayList<>(List.of(
+                    "lockstep",
+                    "mirror",
+                    servers.getFirst().url() + PathArgument.encode(directory),
+                    "/srv/" + (directory.isEmpty() ? "mirror" : directory.substring(directory.lastIndexOf('/') + 1))));
+            servers.stream().skip(1).forEach(server -> words.addAll(List.of("--also", server.url())));
+            servers.stream()
+                    .map(Responses.HttpsServer::fingerprint)
+                    .distinct()
+                    .forEach(hash -> words.addAll(List.of("--fingerprint", hash)));
+            return "on each mirror, save the secret in a file named secret, and run:\n    "
+                    + words.stream().map(ShellWord::of).collect(Collectors.joining(" ")) + " --secret-file secret";
         }
 
         /// Adds the credential on each node and returns its secret. The first node generates the secret.
@@ -101,7 +166,7 @@ public final class AccessCommand implements Callable<Integer> {
         }
     }
 
-    @Command(name = "remove", description = "Revoke a credential immediately.")
+    @Command(name = "remove", description = "Revoke a credential immediately, on every server on which it is valid.")
     static final class Remove implements Callable<Integer> {
         @Mixin
         private ApiOptions api = new ApiOptions();

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -107,9 +108,13 @@ public final class StatusCommand implements Callable<Integer> {
         ClusterView cluster = null;
         Map<String, NodeStatus> statuses = new TreeMap<>();
         List<String> failures = new ArrayList<>();
+        List<String> mirrors = new ArrayList<>();
         for (ApiClient client : clients) {
             try {
-                NodeStatus status = client.status();
+                ApiClient.Answer answer = client.get("/v1/status");
+                NodeStatus status = answer.as(NodeStatus.class);
+                mirrors(status.node(), answer.as(Responses.MirrorStatus.class).mirrors())
+                        .ifPresent(mirrors::add);
                 statuses.put(status.node(), status);
                 cluster = cluster == null ? client.cluster() : cluster;
             } catch (ApiClient.Refused refused) {
@@ -119,11 +124,22 @@ public final class StatusCommand implements Callable<Integer> {
         if (cluster != null) {
             System.out.print(isWide ? StatusText.wide(cluster, statuses) : StatusText.of(cluster, statuses));
             LocksCommand.summary(clients.getFirst()).forEach(System.out::println);
+            mirrors.forEach(System.out::println);
         }
         failures.forEach(line -> System.err.println("lockstep: " + line));
         if (cluster == null || !failures.isEmpty()) {
             return ExitCode.FAILED;
         }
         return isCheck ? ExitCode.of(cluster) : ExitCode.OK;
+    }
+
+    private static Optional<String> mirrors(String node, Responses.MirrorCount mirrors) {
+        String lag = mirrors.behind() == 0
+                ? "all up to date"
+                : mirrors.behind() + " behind, by up to " + Math.ceilDiv(mirrors.lagMillis(), 1_000) + " s";
+        return mirrors.served() == 0
+                ? Optional.empty()
+                : Optional.of("Mirrors of " + node + ": " + mirrors.served() + " (the limit is " + mirrors.limit()
+                        + "), " + lag);
     }
 }

@@ -10,13 +10,14 @@ import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /// Runs a hook's command once, in its own process group. The whole group is killed if the timeout expires.
-final class HookCommand {
+public final class HookCommand {
     private static final int LINE_LENGTH_MAX = 200;
     private static final int LINES_MAX = 5;
     private static final long STOP_SECONDS = 8;
@@ -46,6 +47,14 @@ final class HookCommand {
     /// @param isDone whether the command exited with status 0
     /// @param text   the result as shown to the user; after a failure, it includes the last lines of the output
     record Ending(boolean isDone, String text) {}
+
+    /// Runs the command of `lockstep mirror --run`, and returns the reason if it fails.
+    public static Optional<String> runForMirror(String command, Path directory, long index)
+            throws IOException, InterruptedException {
+        Hook hook = new Hook("run", List.of(), command, false, Hook.USUAL_TIMEOUT);
+        Ending ending = new HookCommand().run(hook, directory, Long.toString(index), List.of(), true);
+        return ending.isDone() ? Optional.empty() : Optional.of(ending.text());
+    }
 
     /// @param changes the changes that triggered this run; empty if the individual changes are unknown
     Ending run(Hook hook, Path folder, String index, List<JsonNode> changes, boolean isAll)

@@ -73,6 +73,7 @@ final class OpenApiIT {
             200 GET /v1/changes/
             200 GET /v1/changes/?last=50
             200 GET /v1/entries/
+            200 GET /v1/entries/d?at=BEGINNING&end=true
             200 GET /v1/journal/
             200 GET /v1/timeline/
             200 POST /v1/rewind/d {"to":BEGINNING}
@@ -104,6 +105,7 @@ final class OpenApiIT {
             200 POST /v1/hooks {"failing":[]}
             200 GET /v1/me/
             200 POST /v1/access/add {"name":"reports","role":"read"}
+            200 POST /v1/access/add-everywhere {"name":"kiosks","role":"read","path":"d"}
             200 GET /v1/access
             200 POST /v1/access/remove {"name":"reports"}
             409 POST /v1/access/remove {"name":"reports"}
@@ -132,6 +134,14 @@ final class OpenApiIT {
                         " ",
                         operation.getKey(),
                         operation.getValue().path("x-role").asString(),
+                        operation
+                                .getValue()
+                                .path("x-confined")
+                                .valueStream()
+                                .map(JsonNode::asString)
+                                .sorted()
+                                .toList()
+                                .toString(),
                         operation.getValue().path("x-needs").asString("nothing"),
                         operation.getValue().path("x-guests").asString()));
         Stream<String> routes = node.routes().stream()
@@ -139,6 +149,7 @@ final class OpenApiIT {
                         " ",
                         name(route),
                         route.role().toString(),
+                        new TreeSet<>(route.confinedParameters().orElse(Set.of())).toString(),
                         route.needs().name().toLowerCase(Locale.ROOT),
                         switch (route.guests()) {
                             case GuestRule.Refused _ -> "refused";

@@ -1,0 +1,167 @@
+package dev.lockstep.interfaces.cli.mirror;
+
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.mirror.Mirror;
+import dev.lockstep.interfaces.mirror.MirrorSource;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+/// The main loop of a mirror. It retries failures, runs the hook, and reverts local changes from time to time.
+import java.util.function.Consumer;
+
+final class MirrorRun {
+    private static final Duration POLL = Duration.ofSeconds(20);
+    private static final Duration SCAN_EVERY = Duration.ofMinutes(1);
+
+    /// A large copy is scanned less often, so that scanning takes at most this fraction of the time.
+    private static final int SCAN_SHARE = 50;
+
+    private static final Duration SCAN_EVERY_MAX = Duration.ofMinutes(10);
+    private static final Duration HOOK_RETRY = Duration.ofSeconds(20);
+    private static final int PROBLEMS_MAX = 100;
+
+    private final Mirror mirror;
+    private final MirrorServers servers;
+    private final MirrorDirectories directories;
+    private final Polling.Attempt<Boolean, IOException> hook;
+    private final Consumer<String> tell;
+
+    /// The failures that have been reported since the last success.
+    private final Set<String> problems = new HashSet<>();
+
+    private long scanNanos = System.nanoTime();
+    private long hookNanos = System.nanoTime();
+
+    /// @param hook runs the user's command, and returns whether it has succeeded
+    MirrorRun(
+            Mirror mirror,
+            MirrorServers servers,
+            MirrorDirectories directories,
+            Polling.Attempt<Boolean, IOException> hook,
+            Consumer<String> tell) {
+        this.mirror = mirror;
+        this.servers = servers;
+        this.directories = directories;
+        this.hook = hook;
+        this.tell = tell;
+    }
+
+    /// Brings the copy up to date, and returns the exit status.
+    ///
+    /// @param timeout how long to retry failures without any progress
+    int once(Duration timeout) throws InterruptedException {
+        long failingSinceNanos = System.nanoTime();
+        boolean isHopeless = true;
+        while (true) {
+            long before = mirror.index() + mirror.downloadedBytes();
+            try {
+                if (round(Duration.ZERO)) {
+                    tell.accept(summary());
+                    return mirror.isHookDue() || mirror.skippedEntries() > 0 ? ExitCode.FAILED : ExitCode.OK;
+                }
+                failingSinceNanos = System.nanoTime();
+            } catch (IOException failure) {
+                failingSinceNanos =
+                        mirror.index() + mirror.downloadedBytes() == before ? failingSinceNanos : System.nanoTime();
+                Duration left = Polling.left(failingSinceNanos + timeout.toNanos());
+                Duration pause = failed(failure);
+                int status = exitStatus(failure);
+                isHopeless &= status != ExitCode.UNREACHABLE && status != ExitCode.NOT_IN_TIME;
+                if (!pause.isZero() && (isHopeless || left.isZero())) {
+                    return status;
+                }
+                isHopeless |= !pause.isZero();
+                Thread.sleep(Collections.min(List.of(pause, left)));
+            }
+        }
+    }
+
+    private static int exitStatus(IOException failure) {
+        return switch (failure) {
+            case MirrorServers.ServerFailure server
+            when server.status() == MirrorServers.ServerFailure.NO_RESPONSE -> ExitCode.UNREACHABLE;
+            case MirrorServers.ServerFailure server ->
+                server.status() >= HttpURLConnection.HTTP_INTERNAL_ERROR
+                        ? ExitCode.NOT_IN_TIME
+                        : ExitCode.of(server.status());
+            case FolderException _, MirrorSource.Unsuitable _ -> ExitCode.FAILED;
+            default -> ExitCode.NOT_IN_TIME;
+        };
+    }
+
+    /// Follows the changes until the thread is interrupted or the directory disappears.
+    void follow() throws IOException, InterruptedException {
+        boolean isWaiting = false;
+        while (directories.isInPlace()) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            try {
+                if (round(isWaiting ? POLL : Duration.ZERO) && !isWaiting) {
+                    tell.accept(summary() + "; waiting for changes");
+                    isWaiting = true;
+                }
+            } catch (IOException failure) {
+                isWaiting = false;
+                Thread.sleep(failed(failure));
+            }
+        }
+        throw new IOException(directories.disk().folder().location()
+                + " or the mirror's state has been deleted or moved; start the mirror again");
+    }
+
+    /// @return whether the copy is up to date
+    private boolean round(Duration patience) throws IOException, InterruptedException {
+        boolean isCurrent = mirror.advance(patience);
+        if (isCurrent && Polling.left(scanNanos).isZero()) {
+            long begunNanos = System.nanoTime();
+            mirror.revertLocalChanges();
+            scanNanos = System.nanoTime()
+                    + Math.clamp(
+                            SCAN_SHARE * (System.nanoTime() - begunNanos),
+                            SCAN_EVERY.toNanos(),
+                            SCAN_EVERY_MAX.toNanos());
+        }
+        if (isCurrent && mirror.isHookDue() && Polling.left(hookNanos).isZero()) {
+            if (hook.run()) {
+                mirror.hookSucceeded();
+            } else {
+                hookNanos = System.nanoTime() + HOOK_RETRY.toNanos();
+            }
+        }
+        servers.succeeded();
+        problems.clear();
+        return isCurrent;
+    }
+
+    private Duration failed(IOException failure) {
+        String problem = Objects.requireNonNullElse(failure.getMessage(), "the connection was interrupted");
+        if (problems.size() == PROBLEMS_MAX) {
+            problems.clear();
+        }
+        if (problems.add(problem)) {
+            tell.accept(problem + " (the files are kept)");
+        }
+        return servers.failOver();
+    }
+
+    private String summary() {
+        long files = mirror.files();
+        int skipped = mirror.skippedEntries();
+        return String.format(
+                Locale.ROOT,
+                "%,d %s at log index %d%s",
+                files,
+                files == 1 ? "file" : "files",
+                mirror.index(),
+                skipped == 0 ? "" : ", " + skipped + " skipped");
+    }
+}

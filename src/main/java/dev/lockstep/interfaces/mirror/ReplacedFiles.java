@@ -1,0 +1,119 @@
+package dev.lockstep.interfaces.mirror;
+
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.FileHandle;
+import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.RenameMode;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.Errno;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+/// Disposes of the entries that an update has taken out of the copy. A file is deleted only if it has bytes that
+/// came from the server. Every other file is a local change, and is moved to `kept/TIME/PATH`.
+///
+/// Files are examined after they have left the copy, so a write just before the replacement is not missed.
+import java.time.format.DateTimeFormatter;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+final class ReplacedFiles {
+    static final RelativePath SWAP = RelativePath.of("swap");
+
+    private static final RelativePath KEPT = RelativePath.of("kept");
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH.mm.ss").withZone(ZoneOffset.UTC);
+
+    private final MirrorDisk disk;
+    private final MirrorState state;
+    private final Instant now;
+    private @Nullable RelativePath directory;
+    private RelativePath first = RelativePath.ROOT;
+    private int count;
+
+    ReplacedFiles(MirrorDisk disk, MirrorState state, Instant now) {
+        this.disk = disk;
+        this.state = state;
+        this.now = now;
+    }
+
+    /// Durably removes [#SWAP], and returns a message if it contained local changes.
+    Optional<String> dispose() throws IOException {
+        if (disk.state().stat(SWAP) == null) {
+            return Optional.empty();
+        }
+        for (Name slot : MirrorDisk.names(disk.state(), SWAP)) {
+            dispose(SWAP.child(slot), state.pathOfSlot(slot));
+        }
+        disk.state().rmdir(SWAP);
+        if (directory == null) {
+            disk.state().fsyncDirectory(RelativePath.ROOT);
+            return Optional.empty();
+        }
+        disk.state().syncfs();
+        return Optional.of(
+                "warning: the local version of " + first + (count == 1 ? " was" : " and " + (count - 1) + " more were")
+                        + " moved to " + disk.state().location().resolve(directory.toString()));
+    }
+
+    /// @param path the path that the entry had in the copy
+    private void dispose(RelativePath stored, RelativePath path) throws IOException {
+        Stamp found = disk.state().stat(stored);
+        if (found != null && found.kind() == Kind.DIRECTORY) {
+            disposeDirectory(stored, path);
+        } else if (found != null
+                && !isBeingWritten(stored)
+                && MirrorDisk.content(disk.state(), stored, found)
+                        .filter(content -> state.isFromServer(path, content))
+                        .isPresent()) {
+            disk.state().unlink(stored);
+        } else if (found != null) {
+            keep(stored, path);
+        }
+    }
+
+    private void disposeDirectory(RelativePath stored, RelativePath path) throws IOException {
+        try {
+            for (Name name : MirrorDisk.names(disk.state(), stored)) {
+                dispose(stored.child(name), path.child(name));
+            }
+            disk.state().rmdir(stored);
+        } catch (FolderException failure) {
+            if (failure.errno() != Errno.PERMISSION) {
+                throw failure;
+            }
+            // The directory contains entries of another user, so it can only be moved as a whole.
+            keep(stored, path);
+        }
+    }
+
+    private boolean isBeingWritten(RelativePath stored) {
+        try (FileHandle file = disk.state().openRead(stored)) {
+            return file.hasOpenWriters();
+        } catch (FolderException unknown) {
+            return false;
+        }
+    }
+
+    private void keep(RelativePath stored, RelativePath path) throws IOException {
+        RelativePath into = directory;
+        if (into == null || disk.state().stat(into.resolve(path)) != null) {
+            into = unusedDirectory();
+        }
+        disk.createPrivate(into.resolve(path).parent());
+        directory = into;
+        disk.state().rename(stored, disk.state(), into.resolve(path), RenameMode.REPLACE);
+        first = count++ == 0 ? path : first;
+    }
+
+    private RelativePath unusedDirectory() throws IOException {
+        for (int number = 1; ; number++) {
+            RelativePath unused = KEPT.child(Name.of(TIME.format(now) + (number == 1 ? "" : "-" + number)));
+            if (disk.state().stat(unused) == null) {
+                return unused;
+            }
+        }
+    }
+}

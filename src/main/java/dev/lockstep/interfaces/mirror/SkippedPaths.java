@@ -1,0 +1,69 @@
+package dev.lockstep.interfaces.mirror;
+
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.disk.folder.FolderException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+/// The paths that a mirror cannot update on its file system. Each is reported once. Not thread-safe.
+import java.util.function.Consumer;
+
+final class SkippedPaths {
+    static final String COLLISION = "the name is taken, probably by one that differs only in case";
+
+    private final Consumer<String> tell;
+    private final Set<RelativePath> reported = new HashSet<>();
+
+    /// The entries that the file system has rejected. They are not downloaded again until they change.
+    private final Map<RelativePath, Revision> impossible = new HashMap<>();
+
+    private boolean hasNew;
+
+    SkippedPaths(Consumer<String> tell) {
+        this.tell = tell;
+    }
+
+    void report(RelativePath path, String reason) {
+        if (reported.add(path)) {
+            hasNew = true;
+            tell.accept("warning: " + path + " is skipped: " + reason);
+        }
+    }
+
+    /// Skips an entry if its name or its type is the cause of a failure.
+    ///
+    /// @throws FolderException if the failure has another cause, such as a full disk
+    void skipOrThrow(RelativePath path, MirrorEntry entry, FolderException failure) throws FolderException {
+        switch (failure.errno()) {
+            case EXISTS -> report(path, COLLISION);
+            case UNSUPPORTED, NAME_TOO_LONG -> {
+                impossible.put(path, entry.changed());
+                report(path, failure.reason());
+            }
+            default -> throw failure;
+        }
+    }
+
+    boolean isImpossible(RelativePath path, MirrorEntry entry) {
+        return entry.changed().equals(impossible.get(path));
+    }
+
+    /// Forgets the paths that have been placed or removed, and returns the number of the others.
+    int review(Map<RelativePath, MirrorEntry> entries) {
+        reported.removeIf(path -> Optional.ofNullable(entries.get(path))
+                .map(entry -> entry.stamp() != MirrorEntry.UNVERIFIED)
+                .orElse(true));
+        impossible.keySet().retainAll(reported);
+        return reported.size();
+    }
+
+    /// Returns whether a path has been skipped for the first time since the last call.
+    boolean pollNew() {
+        boolean had = hasNew;
+        hasNew = false;
+        return had;
+    }
+}

@@ -1,0 +1,208 @@
+package dev.lockstep.interfaces.mirror;
+
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+/// Compares an update with the disk, and lists the operations that make them equal. It only reads the disk.
+///
+/// There is no operation for renames. A directory that was moved or replaced is rebuilt from local copies, and
+/// then appears with a single rename. Local changes and interrupted updates need no special cases, because the
+/// plan depends on what is on the disk.
+
+final class UpdatePlan {
+    /// The operations run in this order. A symlink thus follows the files that it points to, and an old release is
+    /// removed only after the symlink has left it.
+    enum Phase {
+        NEW_DIRECTORIES,
+        FILES,
+        SYMLINKS,
+        REMOVALS
+    }
+
+    enum Effect {
+        CREATE,
+        REPLACE,
+        SET_ATTRIBUTES,
+        REMOVE
+    }
+
+    /// An atomic change of one path.
+    ///
+    /// @param subtree the entries that replace the path and everything below it; empty to remove the path
+    /// @param order the revision by which the operation is sorted within its phase
+    record PathOperation(
+            RelativePath path,
+            SortedMap<RelativePath, MirrorEntry> subtree,
+            Effect effect,
+            Phase phase,
+            Revision order) {
+        boolean isInPlace() {
+            return effect == Effect.SET_ATTRIBUTES;
+        }
+    }
+
+    private final MirrorDisk disk;
+    private final MirrorState state;
+    private final TreeUpdate update;
+    private final SkippedPaths skipped;
+    private final List<PathOperation> operations = new ArrayList<>();
+
+    /// For each directory that has been examined, whether its entries need operations of their own.
+    private final Map<RelativePath, Boolean> descents = new HashMap<>();
+
+    private final Map<RelativePath, Set<Name>> listings = new HashMap<>();
+    private final Map<RelativePath, Long> verified = new HashMap<>();
+
+    UpdatePlan(MirrorDisk disk, MirrorState state, TreeUpdate update, SkippedPaths skipped) throws IOException {
+        this.disk = disk;
+        this.state = state;
+        this.update = update;
+        this.skipped = skipped;
+        if (update.isComplete()) {
+            removeUnwantedIn(RelativePath.ROOT);
+        }
+        for (RelativePath path : update.wanted().keySet()) {
+            boolean _ = visit(path);
+        }
+        for (RelativePath path : update.isComplete() ? List.<RelativePath>of() : update.removed()) {
+            if (visit(path.parent()) && !FolderRoot.isReserved(path) && disk.find(path) != null && hasExactName(path)) {
+                remove(path);
+            }
+        }
+        operations.sort(Comparator.comparing(PathOperation::phase).thenComparing(PathOperation::order));
+    }
+
+    List<PathOperation> operations() {
+        return operations;
+    }
+
+    /// Returns the stamps of the entries that need no operation.
+    Map<RelativePath, Long> verified() {
+        return verified;
+    }
+
+    /// Plans a path after its parents. Returns true for a directory whose entries need operations of their own.
+    private boolean visit(RelativePath path) throws IOException {
+        if (path.isRoot() || descents.containsKey(path)) {
+            return descents.getOrDefault(path, true);
+        }
+        MirrorEntry wanted = update.entry(path);
+        boolean descends = wanted != null && visit(path.parent()) && plan(path, wanted);
+        descents.put(path, descends);
+        return descends;
+    }
+
+    private boolean plan(RelativePath path, MirrorEntry wanted) throws IOException {
+        if (FolderRoot.isReserved(path)) {
+            skipped.report(path, "the name is reserved");
+            return false;
+        }
+        Stamp found = disk.find(path);
+        if (found == null) {
+            return !skipped.isImpossible(path, wanted) && create(path, wanted);
+        }
+        if (!hasExactName(path)) {
+            skipped.report(path, SkippedPaths.COLLISION);
+            return false;
+        }
+        MirrorEntry placed = state.entries().get(path);
+        boolean isUntouched = placed != null && placed.stamp() == MirrorEntry.stampOf(found);
+        boolean isReusable = wanted.isDirectory()
+                ? found.kind() == Kind.DIRECTORY
+                        && (placed == null || placed.id() == wanted.id())
+                        && !state.mayBeReplaced(path)
+                : isUntouched
+                        ? Objects.requireNonNull(placed).content().equals(wanted.content())
+                        : disk.has(path, found, wanted.content());
+        if (!isReusable) {
+            build(path, Effect.REPLACE);
+            return false;
+        }
+        // The record is compared instead of an untouched file, because some file systems round times or ignore modes.
+        boolean hasAttributes = placed != null && isUntouched
+                ? placed.mode() == wanted.mode() && placed.mtimeNanos() == wanted.mtimeNanos()
+                : found.attributes().equals(new Attributes(wanted.mode(), wanted.mtimeNanos()));
+        if (hasAttributes) {
+            verified.put(path, MirrorEntry.stampOf(found));
+        } else {
+            operations.add(new PathOperation(
+                    path, new TreeMap<>(Map.of(path, wanted)), Effect.SET_ATTRIBUTES, Phase.FILES, wanted.changed()));
+        }
+        if (wanted.isDirectory() && update.isComplete()) {
+            removeUnwantedIn(path);
+        }
+        return wanted.isDirectory();
+    }
+
+    private boolean create(RelativePath path, MirrorEntry wanted) {
+        boolean isFilledLater = update.isCreatedInPlace(path);
+        if (isFilledLater) {
+            operations.add(new PathOperation(
+                    path, new TreeMap<>(Map.of(path, wanted)), Effect.CREATE, Phase.NEW_DIRECTORIES, Revision.NONE));
+        } else {
+            build(path, Effect.CREATE);
+        }
+        return isFilledLater;
+    }
+
+    private void build(RelativePath path, Effect effect) {
+        SortedMap<RelativePath, MirrorEntry> subtree = update.subtree(path);
+        // A directory is treated like a symlink if one of its symlinks may point out of it.
+        boolean isLink = subtree.entrySet().stream()
+                .anyMatch(one -> one.getValue().content() instanceof Content.Symlink(Bytes target)
+                        && (one.getKey().equals(path)
+                                || target.toUtf8().startsWith("/")
+                                || target.toUtf8().contains("..")));
+        Revision last = subtree.values().stream()
+                .map(MirrorEntry::changed)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        operations.add(new PathOperation(path, subtree, effect, isLink ? Phase.SYMLINKS : Phase.FILES, last));
+    }
+
+    private void removeUnwantedIn(RelativePath directory) throws IOException {
+        for (Name name : names(directory)) {
+            RelativePath path = directory.child(name);
+            if (update.entry(path) == null && !FolderRoot.isReserved(path)) {
+                remove(path);
+            }
+        }
+    }
+
+    private void remove(RelativePath path) {
+        operations.add(new PathOperation(path, new TreeMap<>(), Effect.REMOVE, Phase.REMOVALS, Revision.NONE));
+    }
+
+    /// Returns false if an existing path leads to an entry with another name, as on a case-insensitive file system.
+    private boolean hasExactName(RelativePath path) throws IOException {
+        MirrorEntry placed = state.entries().get(path);
+        return (placed != null && placed.stamp() != MirrorEntry.UNVERIFIED)
+                || names(path.parent()).contains(path.name());
+    }
+
+    private Set<Name> names(RelativePath directory) throws IOException {
+        Set<Name> names = listings.get(directory);
+        if (names == null) {
+            names = new TreeSet<>(MirrorDisk.names(disk.folder(), directory));
+            listings.put(directory, names);
+        }
+        return names;
+    }
+}

@@ -1,0 +1,265 @@
+package dev.lockstep.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.lockstep.interfaces.api.LoneNode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests `lockstep mirror` on real file systems, with one server.
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+final class MirrorIT {
+    private static final Duration SOON = Duration.ofMinutes(1);
+
+    private static LoneNode node;
+
+    @TempDir
+    private Path home;
+
+    private String name;
+    private Path original;
+    private Path copy;
+
+    @BeforeAll
+    static void start(@TempDir Path server) throws Exception {
+        node = new LoneNode(server);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        node.close();
+    }
+
+    @BeforeEach
+    void grant() throws Exception {
+        name = home.getFileName().toString();
+        original = Files.createDirectories(node.folder().resolve(name + "/top"));
+        copy = home.resolve("copy");
+        Files.writeString(
+                home.resolve("secret"), "\ufeff# saved on Windows\r\n" + node.grant(name, name + "/top") + "\r\n");
+    }
+
+    @Test
+    void copyFollowsEveryKindOfChangeAndOutlivesItsCredential() throws Exception {
+        change("mkdir -p a/b ../out/deep; echo 1 > a/b/file; echo 2 > ../out/deep/file; : > empty");
+        try (RunningMirror mirror = RunningMirror.start(home, command())) {
+            mirror.awaitOutput("2 files at log index");
+            for (String script : List.of(
+                    "mv a c; echo more >> c/b/file",
+                    "mv ../out in; mv c/b ../left",
+                    "mv in x; mv c in; mv x c",
+                    "echo odd > \"$(printf 'a b%%2F?\\\\x41\\377\\n#')\"; chmod 755 empty; touch -d 1960-01-01 empty",
+                    "ln -s " + home + " link",
+                    "rm link; mkdir link; echo inside > link/escaped",
+                    "rm -r c; echo file > c",
+                    "cd ../..; mv %1$s %1$s.old; mkdir -p %1$s/top; echo new > %1$s/top/last".formatted(name))) {
+                change(script);
+                mirror.awaitCopy(original, copy);
+            }
+            assertThat(home.resolve("escaped")).doesNotExist();
+            assertThat(Files.getLastModifiedTime(copy.resolve("last")))
+                    .isEqualTo(Files.getLastModifiedTime(original.resolve("last")));
+            assertThat(Launch.command(home, "status", "--api", node.address().toString())
+                            .output())
+                    .containsPattern("Mirrors of node1: \\d+ \\(the limit is 800\\)");
+            assertThat(once(1)).contains("another mirror is already running");
+
+            change("mv ../top ../renamed");
+            mirror.awaitOutput("does not exist");
+            node.post("/v1/access/remove", "{\"name\":\"" + name + "\"}");
+            mirror.awaitOutput("has been revoked");
+            assertThat(copy.resolve("last")).hasContent("new");
+            assertThat(copy.resolve(".lockstep/kept")).doesNotExist();
+        }
+    }
+
+    @Test
+    void localChangesAreKeptAsideAndSymlinksAreNotFollowed() throws Exception {
+        change("mkdir d; echo 1 > d/f; echo same > same; echo theirs > edited");
+        Shell.in(home, "mkdir copy outside; echo same > copy/same; echo mine > copy/edited");
+        assertThat(once(1)).contains("is not empty", "--theirs");
+        assertThat(once(0, "--theirs")).contains("the local version of edited was moved to");
+
+        Shell.in(copy, "rm -r d same; ln -s ../outside d; echo added > added");
+        change("echo 2 > d/f");
+        once(0);
+
+        assertThat(TreeImage.ofFolder(copy).items())
+                .isEqualTo(TreeImage.of(original).items());
+        assertThat(home.resolve("outside")).isEmptyDirectory();
+        assertThat(Shell.in(copy, "cd .lockstep/kept; cat */edited */added; readlink */d")
+                        .lines())
+                .containsExactly("mine", "added", "../outside");
+    }
+
+    @Test
+    void failedHookIsRepeatedUntilItSucceeds() throws Exception {
+        change("echo 1 > file");
+        String state = "--state=" + home.resolve("state");
+        assertThat(once(1, state, "--run", "echo broken; false")).contains("--run failed: broken");
+        once(0, state, "--run", "cat file >> ../runs");
+        once(0, state, "--run", "cat file >> ../runs");
+
+        assertThat(home.resolve("runs")).hasContent("1");
+        assertThat(TreeImage.of(copy).items()).containsOnlyKeys("file");
+    }
+
+    @Test
+    void downloadResumesAfterAKillAndShowsItsProgress() throws Exception {
+        change("head -c 3M /dev/urandom > film");
+        List<String> ranges = new CopyOnWriteArrayList<>();
+        HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        proxy.createContext("/", exchange -> forwardAtMost(2 << 20, exchange, ranges));
+        proxy.start();
+        String command = command()
+                .replace(
+                        node.address().toString(),
+                        "127.0.0.1:" + proxy.getAddress().getPort());
+        try {
+            try (RunningMirror mirror = RunningMirror.start(home, command)) {
+                mirror.awaitOutput("(66 %)");
+                assertThat(copy.resolve("film")).doesNotExist();
+            }
+            try (RunningMirror mirror = RunningMirror.start(home, command + " --once")) {
+                mirror.awaitCopy(original, copy);
+            }
+            assertThat(ranges).containsExactly("bytes=2097152-");
+        } finally {
+            proxy.stop(0);
+        }
+    }
+
+    /// Forwards a request to the node. A longer response stalls after `bytesMax`.
+    private static void forwardAtMost(int bytesMax, HttpExchange exchange, List<String> ranges) throws IOException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                node.request(exchange.getRequestURI().toString()).uri());
+        for (String range : exchange.getRequestHeaders().getOrDefault("Range", List.of())) {
+            ranges.add(range);
+            request.header("Range", range);
+        }
+        HttpResponse<byte[]> response = node.client()
+                .sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
+                .join();
+        exchange.getResponseHeaders().putAll(response.headers().map());
+        exchange.sendResponseHeaders(response.statusCode(), response.body().length);
+        exchange.getResponseBody().write(response.body(), 0, Math.min(bytesMax, response.body().length));
+        exchange.getResponseBody().flush();
+        if (response.body().length <= bytesMax) {
+            exchange.close();
+        }
+    }
+
+    @Test
+    void truncatedOrHostileListChangesNothing() throws Exception {
+        change("echo 1 > a; echo 2 > b");
+        Shell.in(home, "cp -a " + original + " copy");
+        String first = node.get("/v1/entries/" + name + "/top/a").body();
+        AtomicReference<String> list = new AtomicReference<>(first);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.getResponseHeaders()
+                        .putAll(Map.of("Lockstep-Index", List.of("7"), "Lockstep-Cluster", List.of("other")));
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody()
+                        .write(Objects.requireNonNull(list.get()).getBytes(StandardCharsets.UTF_8));
+            }
+        });
+        server.start();
+        try {
+            String command = command()
+                            .replace(
+                                    node.address().toString(),
+                                    "127.0.0.1:" + server.getAddress().getPort()) + " --once --timeout 1";
+            assertThat(Launch.command(home, (command + " --theirs").split(" ")).output())
+                    .contains("truncated");
+            list.set(first.replace("top/a", "top/../escaped") + "{\"end\":true}\n");
+            assertThat(Launch.command(home, (command + " --theirs").split(" ")).output())
+                    .contains("response is invalid");
+        } finally {
+            server.stop(0);
+        }
+        assertThat(TreeImage.ofFolder(copy).items()).containsOnlyKeys("a", "b");
+    }
+
+    @Test
+    void fullDiskKeepsTheOldReleaseUntilASmallerOneIsPublished() throws Exception {
+        assumeTrue(Disk.isPossible(), "only root can mount a disk");
+        change("mkdir 1; echo one > 1/file; ln -s 1 site");
+        try (Disk _ = Disk.tmpfs(home, "copy", 2);
+                RunningMirror mirror = RunningMirror.start(home, command())) {
+            mirror.awaitCopy(original, copy);
+            change("mkdir 2; head -c 3M /dev/urandom > 2/file; ln -s 2 next; mv -T next site; rm -r 1");
+            mirror.awaitOutput("no space left");
+            assertThat(copy.resolve("site/file")).hasContent("one");
+            change("echo two > 2/file");
+            mirror.awaitCopy(original, copy);
+        }
+    }
+
+    @Test
+    void namesThatExfatCannotStoreAreListedAndOverwriteNothing() throws Exception {
+        assumeTrue(Disk.isPossible() && Files.exists(Path.of("/sbin/mount.exfat-fuse")), "exFAT cannot be mounted");
+        Shell.in(home, """
+                set -e; mkdir copy; truncate -s 16M image; mkfs.exfat image; device=$(losetup --find --show image)
+                trap 'losetup --detach $device' EXIT
+                mount.exfat-fuse $device copy
+                """);
+        try {
+            change("echo lower > menu; echo 1 > renamed; echo 1 > edited");
+            once(0);
+            change("echo upper > MENU; mv renamed RENAMED; echo 2 > edited; ln -s menu link; echo x > 'what?'");
+            assertThat(once(1)).contains("MENU is skipped", "link is skipped", "what? is skipped", "3 skipped");
+            change("rm MENU link what*");
+            once(0);
+            assertThat(Shell.in(copy, "grep . *").lines())
+                    .containsExactlyInAnyOrder("menu:lower", "RENAMED:1", "edited:2");
+        } finally {
+            Await.until(
+                    "the disk is unmounted",
+                    SOON,
+                    () -> Shell.in(home, "umount copy").isEmpty());
+        }
+    }
+
+    private void change(String script) throws Exception {
+        Shell.in(original, script);
+        node.sync();
+    }
+
+    private String command() {
+        return "mirror http://" + node.address() + "/" + name + "/top copy --secret-file secret";
+    }
+
+    private String once(int status, String... options) throws Exception {
+        Shell.Ended ended = Launch.command(
+                home,
+                Stream.concat(Stream.of((command() + " --once").split(" ")), Stream.of(options))
+                        .toArray(String[]::new));
+        assertThat(ended.code()).as(ended.output()).isEqualTo(status);
+        return ended.output();
+    }
+}
