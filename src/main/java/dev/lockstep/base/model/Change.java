@@ -1,5 +1,6 @@
 package dev.lockstep.base.model;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -132,11 +133,13 @@ public sealed interface Change {
         public Conditional {
             expected = List.copyOf(expected);
             changes = List.copyOf(changes);
-            List<EntryId> changed =
-                    changes.stream().flatMap(change -> entries(change).stream()).toList();
+            List<EntryId> changed = new ArrayList<>(changes.size());
+            for (Change change : changes) {
+                changed.addAll(entries(change));
+            }
             boolean isWithinBounds =
                     !changes.isEmpty() && changes.size() <= CHANGES_MAX && expected.size() <= CHANGES_MAX;
-            if (!isWithinBounds || changed.stream().distinct().count() < changed.size()) {
+            if (!isWithinBounds || (changed.size() > 1 && Set.copyOf(changed).size() < changed.size())) {
                 throw new IllegalArgumentException(
                         "a conditional change is empty, is too large, or modifies the same entry twice");
             }

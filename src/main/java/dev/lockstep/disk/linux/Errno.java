@@ -36,6 +36,8 @@ public enum Errno {
     NO_MEMORY("the kernel is out of memory", 12),
     OTHER("the operation failed");
 
+    private static final List<Errno> ALL = List.of(values());
+
     private final String text;
     private final List<Integer> numbers;
 
@@ -45,7 +47,7 @@ public enum Errno {
     }
 
     public static Errno of(int number) {
-        for (Errno errno : values()) {
+        for (Errno errno : ALL) {
             if (errno.numbers.contains(number)) {
                 return errno;
             }

@@ -234,6 +234,11 @@ public final class Redundancy {
             for (HistoryRecord line : again) {
                 take(line, nowNanos);
             }
+            if (appliedIndex != seenIndex && keepers.leaving().isEmpty() && isFollowing(nowNanos)) {
+                // The batch would be postponed again, so it is not read.
+                seenIndex = appliedIndex;
+                return false;
+            }
             HistoryRecord after = last;
             List<HistoryRecord> batch = parts.catalog().read(view -> view.superseded(after, BATCH_RECORDS));
             if (isAheadOfFolder(batch, appliedIndex, nowNanos)) {
@@ -282,11 +287,15 @@ public final class Redundancy {
                 return false;
             }
             followingSinceNanos = OptionalLong.of(followingSinceNanos.orElse(nowNanos));
-            return nowNanos - followingSinceNanos.getAsLong() < FOLLOWING_NANOS
+            return isFollowing(nowNanos)
                     && (isLogMoving
                             || !Futures.awaitOrCancel(
                                             parts.replica().hasPlaced(appliedIndex), Duration.ofNanos(FOLLOWING_NANOS))
                                     .orElse(true));
+        }
+
+        private boolean isFollowing(long nowNanos) {
+            return followingSinceNanos.isPresent() && nowNanos - followingSinceNanos.getAsLong() < FOLLOWING_NANOS;
         }
 
         private void take(HistoryRecord line, long nowNanos) throws IOException {

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Collects the changes that users have made in the folder, and orders them so that they cause no name conflicts
@@ -38,6 +39,10 @@ import java.util.stream.Stream;
 /// disk, and a later plan finds it again.
 final class ProposalSteps {
     private final Trees trees;
+
+    /// Caches the conditions of a [#deletion], which are the same for all entries of a directory.
+    private final Map<Inode, List<Change.Expected>> conditions = new HashMap<>();
+
     private final List<IndexRecord> deleted = new ArrayList<>();
     /// The moved entries, each with the index record that it will have once the move is committed.
     private final Map<EntryId, IndexRecord> moved = new LinkedHashMap<>();
@@ -262,10 +267,13 @@ final class ProposalSteps {
     private Step.ProposedChange deletion(IndexRecord record) {
         Change delete = new Change.Delete(record.id(), record.revision(), trees.entryPath(record.diskName()));
         // A condition can list only a limited number of directories, so the outermost ones are used.
-        List<Change.Expected> directories = goneAbove(record)
-                .map(one -> new Change.Expected(trees.entryPath(one.diskName()), Optional.of(one.id()), one.revision()))
-                .limit(Change.Conditional.CHANGES_MAX)
-                .toList();
+        List<Change.Expected> directories = conditions.computeIfAbsent(
+                record.diskName().directory(),
+                _ -> goneAbove(record)
+                        .map(one -> new Change.Expected(
+                                trees.entryPath(one.diskName()), Optional.of(one.id()), one.revision()))
+                        .limit(Change.Conditional.CHANGES_MAX)
+                        .collect(Collectors.toUnmodifiableList()));
         return new Step.ProposedChange(
                 directories.isEmpty() ? delete : new Change.Conditional(directories, List.of(delete)), List.of(record));
     }

@@ -423,7 +423,7 @@ public final class LocalChanges {
         ///
         /// @return null if an ancestor is unknown, or if the directories seem to form a cycle
         private @Nullable RelativePath path(DiskName diskName) {
-            Deque<Item> unknown = new ArrayDeque<>();
+            Deque<Item> unknown = new ArrayDeque<>(0);
             Inode at = diskName.directory();
             while (!at.equals(Inode.ROOT) && directories.putIfAbsent(at, Optional.empty()) == null) {
                 Item item = observation.item(at);

@@ -66,8 +66,12 @@ public final class Observation implements Disk {
 
     @Override
     public @Nullable Item item(Inode inode) {
-        Item seen = seen(inode);
-        return seen == null || isGone(seen.diskName().directory()) ? null : seen;
+        Item seen = differing.get(inode);
+        if (seen != null) {
+            return isGone(seen.diskName().directory()) ? null : seen;
+        }
+        IndexRecord record = missing.contains(inode) ? null : index.record(inode);
+        return record == null || isGone(record.diskName().directory()) ? null : Item.of(record);
     }
 
     /// Like [#item], but does not check whether the directories above the file still exist.
