@@ -80,12 +80,7 @@ public final class Mirror {
             return true;
         }
         try {
-            boolean isCurrent = follow(source.changes(index(), state.isInterrupted() ? Duration.ZERO : patience));
-            if (skipped.pollNew()) {
-                // After a rename that changes only the case, the new name is free only now.
-                revertLocalChanges();
-            }
-            return isCurrent;
+            return follow(source.changes(index(), state.isInterrupted() ? Duration.ZERO : patience));
         } catch (MirrorSource.Outdated outdated) {
             isListingDue = true;
             list();

@@ -70,7 +70,7 @@ final class MirrorDownloads {
         try {
             for (Map.Entry<RelativePath, Content.File> file : files.entrySet()) {
                 progress = new Mirror.DownloadProgress(files.size(), doneBytes, totalBytes);
-                if (!verified.contains(file.getValue())) {
+                if (!verified.contains(file.getValue()) || disk.state().stat(path(file.getValue())) == null) {
                     fetch(file.getKey(), file.getValue(), index);
                     verified.add(file.getValue());
                 }

@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.mirror;
 
 import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.disk.folder.metadata.Stamp;
@@ -17,6 +18,9 @@ public record MirrorEntry(long id, Content content, int mode, long mtimeNanos, R
     public static final long UNVERIFIED = 0;
 
     public MirrorEntry {
+        if (content instanceof Content.Symlink(Bytes target) && target.size() == 0) {
+            throw new IllegalArgumentException("a symlink has no target");
+        }
         mode = (mode & Attributes.MODE_MASK) | (content.isDirectory() ? 0700 : 0400);
     }
 

@@ -20,15 +20,13 @@ final class SkippedPaths {
     /// The entries that the file system has rejected. They are not downloaded again until they change.
     private final Map<RelativePath, Revision> impossible = new HashMap<>();
 
-    private boolean hasNew;
-
     SkippedPaths(Consumer<String> tell) {
         this.tell = tell;
     }
 
     void report(RelativePath path, String reason) {
         if (reported.add(path)) {
-            hasNew = true;
+
             tell.accept("warning: " + path + " is skipped: " + reason);
         }
     }
@@ -39,9 +37,10 @@ final class SkippedPaths {
     void skipOrThrow(RelativePath path, MirrorEntry entry, FolderException failure) throws FolderException {
         switch (failure.errno()) {
             case EXISTS -> report(path, COLLISION);
-            case UNSUPPORTED, NAME_TOO_LONG -> {
+            // The FUSE driver for exFAT reports an invalid name as "not found".
+            case UNSUPPORTED, NAME_TOO_LONG, NOT_FOUND -> {
                 impossible.put(path, entry.changed());
-                report(path, failure.reason());
+                report(path, "this file system cannot store it: " + failure.reason());
             }
             default -> throw failure;
         }
@@ -58,12 +57,5 @@ final class SkippedPaths {
                 .orElse(true));
         impossible.keySet().retainAll(reported);
         return reported.size();
-    }
-
-    /// Returns whether a path has been skipped for the first time since the last call.
-    boolean pollNew() {
-        boolean had = hasNew;
-        hasNew = false;
-        return had;
     }
 }

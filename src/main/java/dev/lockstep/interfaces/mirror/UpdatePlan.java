@@ -6,6 +6,7 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.naming.LinkTargets;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
@@ -13,9 +14,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,11 +32,12 @@ import java.util.TreeSet;
 
 final class UpdatePlan {
     /// The operations run in this order. A symlink thus follows the files that it points to, and an old release is
-    /// removed only after the symlink has left it.
+    /// modified or removed only after the symlink has left it.
     enum Phase {
-        NEW_DIRECTORIES,
+        PREPARATION,
         FILES,
         SYMLINKS,
+        FORMER_TARGETS,
         REMOVALS
     }
 
@@ -70,6 +75,9 @@ final class UpdatePlan {
     private final Map<RelativePath, Set<Name>> listings = new HashMap<>();
     private final Map<RelativePath, Long> verified = new HashMap<>();
 
+    /// The entries that are removed under another spelling of their names.
+    private final Set<RelativePath> respelled = new HashSet<>();
+
     UpdatePlan(MirrorDisk disk, MirrorState state, TreeUpdate update, SkippedPaths skipped) throws IOException {
         this.disk = disk;
         this.state = state;
@@ -86,6 +94,8 @@ final class UpdatePlan {
                 remove(path);
             }
         }
+        operations.removeIf(operation -> respelled.contains(operation.path()));
+        postponeFormerTargets();
         operations.sort(Comparator.comparing(PathOperation::phase).thenComparing(PathOperation::order));
     }
 
@@ -119,7 +129,7 @@ final class UpdatePlan {
             return !skipped.isImpossible(path, wanted) && create(path, wanted);
         }
         if (!hasExactName(path)) {
-            skipped.report(path, SkippedPaths.COLLISION);
+            planCollision(path);
             return false;
         }
         MirrorEntry placed = state.entries().get(path);
@@ -151,11 +161,27 @@ final class UpdatePlan {
         return wanted.isDirectory();
     }
 
+    /// Plans a path that leads to an entry with another spelling. That entry makes way only if it is not wanted, as
+    /// after a rename that changes only the case.
+    private void planCollision(RelativePath path) throws IOException {
+        Optional<RelativePath> other = names(path.parent()).stream()
+                .filter(name -> name.toString().equalsIgnoreCase(path.name().toString()))
+                .map(path.parent()::child)
+                .filter(one -> update.entry(one) == null && !FolderRoot.isReserved(one))
+                .findFirst();
+        if (other.isPresent() && respelled.add(other.get())) {
+            operations.add(new PathOperation(path, new TreeMap<>(), Effect.REMOVE, Phase.PREPARATION, Revision.NONE));
+            build(path, Effect.CREATE);
+        } else {
+            skipped.report(path, SkippedPaths.COLLISION);
+        }
+    }
+
     private boolean create(RelativePath path, MirrorEntry wanted) {
         boolean isFilledLater = update.isCreatedInPlace(path);
         if (isFilledLater) {
             operations.add(new PathOperation(
-                    path, new TreeMap<>(Map.of(path, wanted)), Effect.CREATE, Phase.NEW_DIRECTORIES, Revision.NONE));
+                    path, new TreeMap<>(Map.of(path, wanted)), Effect.CREATE, Phase.PREPARATION, Revision.NONE));
         } else {
             build(path, Effect.CREATE);
         }
@@ -175,6 +201,32 @@ final class UpdatePlan {
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         operations.add(new PathOperation(path, subtree, effect, isLink ? Phase.SYMLINKS : Phase.FILES, last));
+    }
+
+    /// Postpones the changes in a directory that a symlink leaves, as in a blue-green deployment. The mirror still
+    /// serves that directory, although the server may already be filling it with the next release.
+    private void postponeFormerTargets() {
+        LinkTargets targets =
+                new LinkTargets(Bytes.utf8(disk.folder().location().toString()));
+        Set<RelativePath> former = new HashSet<>();
+        NavigableSet<RelativePath> next = new TreeSet<>();
+        operations.stream()
+                .filter(operation -> operation.phase() == Phase.SYMLINKS)
+                .forEach(operation -> operation.subtree().forEach((path, entry) -> {
+                    targets.of(path, entry.content()).ifPresent(next::add);
+                    Optional.ofNullable(state.entries().get(path))
+                            .flatMap(old -> targets.of(path, old.content()))
+                            .ifPresent(former::add);
+                }));
+        operations.replaceAll(operation -> {
+            RelativePath path = operation.path();
+            RelativePath below = next.ceiling(path);
+            boolean isNeeded = TreeUpdate.isWithin(path, next) || (below != null && below.startsWith(path));
+            return operation.phase() == Phase.FILES && !isNeeded && TreeUpdate.isWithin(path, former)
+                    ? new PathOperation(
+                            path, operation.subtree(), operation.effect(), Phase.FORMER_TARGETS, operation.order())
+                    : operation;
+        });
     }
 
     private void removeUnwantedIn(RelativePath directory) throws IOException {

@@ -152,6 +152,10 @@ final class UpdateWriter {
             try {
                 moveIn(slot, path, operation.effect() == UpdatePlan.Effect.REPLACE);
             } catch (FolderException failure) {
+                if (operation.effect() == UpdatePlan.Effect.REPLACE || disk.find(path.parent()) == null) {
+                    // The name is not the cause. A program may have changed the copy, so the update is planned again.
+                    throw failure;
+                }
                 skipped.skipOrThrow(path, entry, failure);
                 omitted.add(path);
                 return;

@@ -145,7 +145,7 @@ public final class AccessCommand implements Callable<Integer> {
                     .map(Responses.HttpsServer::fingerprint)
                     .distinct()
                     .forEach(hash -> words.addAll(List.of("--fingerprint", hash)));
-            return "on each mirror, save the secret in a file named secret, and run:\n    "
+            return "to mirror /" + directory + ", save the secret in a file named secret, and run:\n    "
                     + words.stream().map(ShellWord::of).collect(Collectors.joining(" ")) + " --secret-file secret";
         }
 

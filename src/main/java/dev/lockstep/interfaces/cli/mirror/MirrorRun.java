@@ -63,7 +63,8 @@ final class MirrorRun {
         while (true) {
             long before = mirror.index() + mirror.downloadedBytes();
             try {
-                if (round(Duration.ZERO)) {
+                // The second request for changes also tells the server that this mirror is no longer behind.
+                if (mirror.advance(Duration.ZERO) && round(Duration.ZERO)) {
                     tell.accept(summary());
                     return mirror.isHookDue() || mirror.skippedEntries() > 0 ? ExitCode.FAILED : ExitCode.OK;
                 }

@@ -1,0 +1,163 @@
+package dev.lockstep.interfaces.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+/// Tests a mirror that has missed commits, and therefore has to list the directory.
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.disk.folder.NativeFolderRoot;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class MirrorTest implements MirrorSource {
+    private final SortedMap<RelativePath, MirrorEntry> tree = new TreeMap<>();
+    private final Map<Content, Bytes> contents = new HashMap<>();
+    private final List<String> downloads = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private long index;
+    private MirrorDisk disk;
+
+    @TempDir
+    private Path copy;
+
+    @TempDir
+    private Path state;
+
+    @BeforeEach
+    void open() throws IOException {
+        disk = new MirrorDisk(NativeFolderRoot.open(copy), NativeFolderRoot.open(state));
+        put("blue", new Content.Directory());
+        put("green", new Content.Directory());
+        save("blue/page", "first");
+        put("current", new Content.Symlink(Bytes.utf8("blue")));
+        advance();
+    }
+
+    @AfterEach
+    void close() {
+        disk.folder().close();
+        disk.state().close();
+    }
+
+    @Test
+    void symlinkFollowsItsNewTargetAndPrecedesChangesToItsOldTarget() throws IOException {
+        tree.remove(RelativePath.of("blue/page"));
+        save("green/style", "second");
+        put("current", new Content.Symlink(Bytes.utf8("green")));
+        save("blue/index", "third");
+        save("green/page", "second, corrected");
+
+        MirrorState placed = new MirrorState(disk.state());
+        UpdatePlan plan =
+                new UpdatePlan(disk, placed, TreeUpdate.ofListing(placed, this), new SkippedPaths(warnings::add));
+
+        assertThat(plan.operations())
+                .map(operation -> operation.path().toString())
+                .containsExactly("green/style", "green/page", "current", "blue/index", "blue/page");
+    }
+
+    @Test
+    void eachContentIsDownloadedOnce() throws IOException {
+        save("green/page", "first");
+        save("green/a", "twice");
+        save("green/b", "twice");
+        advance();
+
+        assertThat(downloads).containsExactly("blue/page", "green/a");
+        assertThat(copy.resolve("green/b")).hasContent("twice");
+    }
+
+    @Test
+    void anyDamagedByteOfTheStateIsRepairedWithoutADownload() throws IOException {
+        Path file = state.resolve("mirror-state-1");
+        byte[] intact = Files.readAllBytes(file);
+        for (int at = 0; at < intact.length; at += 13) {
+            byte[] damaged = intact.clone();
+            damaged[at] ^= 0x41;
+            Files.write(file, damaged);
+            advance();
+        }
+
+        assertThat(copy.resolve("current/page")).hasContent("first");
+        assertThat(downloads).containsExactly("blue/page");
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void olderTreeIsRefused() {
+        tree.clear();
+        index--;
+
+        assertThatThrownBy(this::advance).isInstanceOf(Unsuitable.class);
+        assertThat(copy.resolve("current/page")).hasContent("first");
+    }
+
+    @Test
+    void serverCannotWriteIntoThePrivateDirectory() throws IOException {
+        put(".lockstep", new Content.Directory());
+        save(".lockstep/mirror-state-1", "forged");
+        advance();
+
+        assertThat(copy.resolve(".lockstep")).doesNotExist();
+        assertThat(warnings).containsExactly("warning: .lockstep is skipped: the name is reserved");
+    }
+
+    private void advance() throws IOException {
+        assertThat(new Mirror(disk, this, false, InstantSource.system(), warnings::add).advance(Duration.ZERO))
+                .isTrue();
+    }
+
+    private void save(String path, String text) {
+        Content content = new Content.File(Digest.of(Bytes.utf8(text)), text.length());
+        contents.put(content, Bytes.utf8(text));
+        put(path, content);
+    }
+
+    private void put(String path, Content content) {
+        index++;
+        tree.put(
+                RelativePath.of(path),
+                new MirrorEntry(index, content, 0777, 0, new Revision(index, 0), MirrorEntry.UNVERIFIED));
+    }
+
+    @Override
+    public Position list(RelativePath directory, OptionalLong at, EntrySink sink) throws IOException {
+        for (Map.Entry<RelativePath, MirrorEntry> one : tree.entrySet()) {
+            sink.accept(one.getKey(), one.getValue());
+        }
+        return new Position("test", index);
+    }
+
+    @Override
+    public FeedPage changes(long since, Duration patience) throws Outdated {
+        throw new Outdated("the journal has been pruned");
+    }
+
+    @Override
+    public InputStream open(RelativePath path, Content.File content, long at, long offset) {
+        downloads.add(path.toString());
+        return new ByteArrayInputStream(
+                Objects.requireNonNull(contents.get(content)).toArray());
+    }
+}
