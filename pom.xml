@@ -6,7 +6,7 @@
   <groupId>dev.lockstep</groupId>
   <artifactId>lockstep-parent</artifactId>
   <!-- Use scripts/build/version.sh to change the version here, in the modules, in the Helm chart and in the Kubernetes manifest. -->
-  <version>1.0.0</version>
+  <version>1.1.0</version>
   <packaging>pom</packaging>
   <name>Lockstep build</name>
   <description>A folder that is the same on every node.</description>
