@@ -125,6 +125,9 @@ final class MirrorIT {
 
         assertThat(home.resolve("runs")).hasContent("1");
         assertThat(TreeImage.of(copy).items()).containsOnlyKeys("file");
+        assertThat(Launch.command(home, (command().replace(" copy ", " other ") + " --once " + state).split(" "))
+                        .output())
+                .contains("is the state of " + copy);
     }
 
     @Test

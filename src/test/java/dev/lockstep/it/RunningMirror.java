@@ -1,7 +1,6 @@
 package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-/// A process of `lockstep mirror`.
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
+/// A process of `lockstep mirror`.
 record RunningMirror(Process process, Path log) implements AutoCloseable {
     private static final Duration SOON = Duration.ofMinutes(2);
 

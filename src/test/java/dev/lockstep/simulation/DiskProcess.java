@@ -1,9 +1,9 @@
 package dev.lockstep.simulation;
 
 import dev.lockstep.base.model.RelativePath;
-/// A process that runs production code on a [SimulatedDisk]: a node or a mirror.
 import java.util.Optional;
 
+/// A process that runs production code on a [SimulatedDisk]: a node or a mirror.
 interface DiskProcess {
     /// Called before each operation that reads the disk.
     void looks(String operation, RelativePath path);

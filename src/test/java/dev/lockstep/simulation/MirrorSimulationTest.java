@@ -1,7 +1,6 @@
 package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-/// Lets [SimulatedMirror]s follow the logs of simulated clusters. `-Dlockstep.seeds=N` sets the number of clusters.
 
 import dev.lockstep.effort.Effort;
 import java.io.IOException;
@@ -10,6 +9,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Lets [SimulatedMirror]s follow the logs of simulated clusters. `-Dlockstep.seeds=N` sets the number of
+/// clusters.
 final class MirrorSimulationTest {
     private static final long CLUSTERS = Long.getLong("lockstep.seeds", Effort.of(20, 40, 1_000));
     private static final int MIRRORS = 5;

@@ -1,8 +1,6 @@
 package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-/// Serves the log of a simulated cluster to a mirror, commit by commit, over an unreliable network. Each file gets
-/// short substitute bytes that are derived from its digest.
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
@@ -29,6 +27,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
+/// Serves the log of a simulated cluster to a mirror, commit by commit, over an unreliable network. Each file gets
+/// short substitute bytes that are derived from its digest.
 final class ReplayedSource implements MirrorSource {
     private static final String ORIGIN = "simulation";
 

@@ -1,12 +1,6 @@
 package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-/// Runs the production code of a mirror on a [SimulatedDisk], with kills, power losses and local changes. It checks:
-///
-/// - Before every disk operation, each path is as it was at the mirror's log index or after the next commit. So no
-///   file is incomplete, no path steps back or is briefly missing, and commits are applied in order.
-/// - After every update, the copy equals the catalog at the mirror's log index.
-/// - Every local change is kept, and nothing else is.
 
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
@@ -37,6 +31,13 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
+/// Runs the production code of a mirror on a [SimulatedDisk], with kills, power losses and local changes. It
+/// checks:
+///
+/// - Before every disk operation, each path is as it was at the mirror's log index or after the next commit. So no
+///   file is incomplete, no path steps back or is briefly missing, and commits are applied in order.
+/// - After every update, the copy equals the catalog at the mirror's log index.
+/// - Every local change is kept, and nothing else is.
 final class SimulatedMirror implements DiskProcess {
     private static final Name KEPT = Name.of("kept");
 

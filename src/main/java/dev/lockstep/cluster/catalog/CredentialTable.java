@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-/// The API credentials in the catalog. The key is the digest of the secret, so authentication takes one lookup.
 
+/// The API credentials in the catalog. The key is the digest of the secret, so authentication takes one lookup.
 public final class CredentialTable {
     private final OrderedStore.Records records;
 

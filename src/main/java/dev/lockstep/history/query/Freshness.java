@@ -3,11 +3,11 @@ package dev.lockstep.history.query;
 import dev.lockstep.base.periodic.Polling;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
-/// Bounds the staleness of this node's catalog for many concurrent requests, which share their linearizable
-/// reads. Thread-safe; the methods block.
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
+/// Bounds the staleness of this node's catalog for many concurrent requests, which share their linearizable
+/// reads. Thread-safe; the methods block.
 public final class Freshness {
     private final Polling.Attempt<Boolean, RuntimeException> catchUp;
     private final LongSupplier nanos;

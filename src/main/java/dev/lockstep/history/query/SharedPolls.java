@@ -1,8 +1,6 @@
 package dev.lockstep.history.query;
 
 import dev.lockstep.base.model.RelativePath;
-/// Lets all clients that wait for changes in the same directory share one long poll (request coalescing). The
-/// journal records of a bulk copy in another directory are then read once, and not once per client. Thread-safe.
 import dev.lockstep.base.periodic.Futures;
 import java.io.IOException;
 import java.util.List;
@@ -10,6 +8,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
+/// Lets all clients that wait for changes in the same directory share one long poll (request coalescing). The
+/// journal records of a bulk copy in another directory are then read once, and not once per client. Thread-safe.
 public final class SharedPolls {
     private final Changes changes;
     private final Map<RelativePath, Poll> running = new ConcurrentHashMap<>();

@@ -113,8 +113,8 @@ final class ChangeResources {
         return false;
     }
 
-    /// Returns whether a change moves a parent of the directory to which the caller is confined. Such a change replaces
-    /// the whole directory, but the caller may not see it.
+    /// Returns whether a change moves a parent of the directory to which the caller is confined. Such a change
+    /// replaces the whole directory, but the caller may not see it.
     private static boolean movesHiddenParent(ApiCall call, JournalLine line) {
         return line.from().isPresent()
                 && Stream.of(line.path(), line.from().get())

@@ -9,13 +9,13 @@ import dev.lockstep.interfaces.api.request.ApiCall;
 import dev.lockstep.interfaces.api.request.ClusterAccess;
 import dev.lockstep.interfaces.api.request.PathParameter;
 import dev.lockstep.interfaces.api.request.Role;
-/// Serves the requests that create, list and revoke API credentials. A credential belongs either to this node or
-/// to the whole cluster, and both kinds share one set of names.
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+/// Serves the requests that create, list and revoke API credentials. A credential belongs either to this node or
+/// to the whole cluster, and both kinds share one set of names.
 final class CredentialResources {
     private final Access access;
     private final ClusterAccess cluster;
@@ -82,7 +82,8 @@ final class CredentialResources {
         call.perform(() -> {
             boolean wasOwn = access.remove(name);
             if (!cluster.remove(name) && !wasOwn) {
-                throw new IOException("there is no credential named " + name);
+                throw new IOException("there is no credential named " + name
+                        + (cluster.isFresh() ? "" : " on this server, which has no quorum and may be out of date"));
             }
         });
     }

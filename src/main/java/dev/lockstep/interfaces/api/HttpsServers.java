@@ -6,10 +6,10 @@ import dev.lockstep.interfaces.node.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-/// Collects the HTTPS addresses and certificate fingerprints of all servers, for the command that starts a mirror.
-/// Thread-safe.
 import org.jspecify.annotations.Nullable;
 
+/// Collects the HTTPS addresses and certificate fingerprints of all servers, for the command that starts a mirror.
+/// Thread-safe.
 final class HttpsServers {
     private static final String CALL = "api.https";
     private static final Duration TIMEOUT = Duration.ofSeconds(3);

@@ -5,8 +5,6 @@ import dev.lockstep.interfaces.api.request.ApiCall;
 import dev.lockstep.interfaces.api.request.Clearance;
 import dev.lockstep.interfaces.api.request.Person;
 import dev.lockstep.interfaces.api.request.Role;
-/// Counts the mirrors that use this node, limits their number, and tracks how far they lag. Serving a mirror does
-/// not depend on this state, which is kept only in memory. Thread-safe.
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,6 +14,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
+/// Counts the mirrors that use this node, limits their number, and tracks how far they lag. Serving a mirror does
+/// not depend on this state, which is kept only in memory. Thread-safe.
 final class ServedMirrors {
     /// Each mirror keeps one connection open, and the API accepts 1,024 connections.
     static final int COUNT_MAX = 800;

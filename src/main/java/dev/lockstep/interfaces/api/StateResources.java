@@ -129,7 +129,9 @@ final class StateResources {
                         HttpServletResponse.SC_SERVICE_UNAVAILABLE,
                         "too many clients are subscribed to events; try again later");
             } else if (call.beginStream("text/event-stream;charset=utf-8")) {
-                for (EventStream.Message next = subscription.next(); next != null; next = subscription.next()) {
+                for (EventStream.Message next = subscription.next();
+                        next != null && !call.clearance().isRevoked();
+                        next = subscription.next()) {
                     send(next, call);
                 }
             }

@@ -20,8 +20,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
-/// Handles the requests with which a client copies a directory tree: the list of all its entries (`/v1/entries`),
-/// and the content of a file by path and digest (`/v1/contents`).
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -33,6 +31,8 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
+/// Handles the requests with which a client copies a directory tree: the list of all its entries (`/v1/entries`),
+/// and the content of a file by path and digest (`/v1/contents`).
 final class TreeResources {
     private static final int PAST_TREE_BYTES = 2 << 20;
     private static final int PART_BYTES = 64 << 10;
@@ -73,6 +73,8 @@ final class TreeResources {
         try (FileRevision file = found.value()) {
             if (file.sizeBytes() < LARGE_BYTES) {
                 call.load().endTurn();
+            } else {
+                call.load().awaitFileTurn();
             }
             call.response().setHeader("Cache-Control", "max-age=31536000, immutable");
             call.response().setHeader("Vary", "Authorization");

@@ -14,6 +14,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /// Applies the commits of one directory to a local copy, in log order. Every update has the same steps:
 ///
 /// 1. [TreeUpdate] says what the tree should be, after one commit or according to a complete listing.
@@ -25,10 +29,6 @@ import java.util.TreeMap;
 ///
 /// A failure before step 5 leaves the copy unchanged. After any failure or crash, the update is simply repeated.
 /// Only [#progress] is thread-safe.
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
 public final class Mirror {
     /// The maximum number of files, directories and symlinks. The tree is kept on the heap.
     static final int ENTRIES_MAX = 500_000;
@@ -161,6 +161,11 @@ public final class Mirror {
     }
 
     private void apply(TreeUpdate update) throws IOException {
+        try {
+            downloads.salvage(ReplacedFiles.SWAP, state::isBeingPlaced);
+        } catch (FolderException ofAnotherUser) {
+            // The remaining files are downloaded again.
+        }
         dispose();
         boolean wasInterrupted = state.isInterrupted();
         UpdatePlan plan = new UpdatePlan(disk, state, update, skipped);
@@ -224,12 +229,13 @@ public final class Mirror {
         return skipped.review(state.entries());
     }
 
-    /// Returns whether files have changed since [#hookSucceeded], even before a restart.
+    /// Returns whether files have changed since [#hookSucceeded], even before a restart. The result is false in
+    /// the middle of an interrupted update.
     public boolean isHookDue() {
-        return state.isHookDue();
+        return state.isHookDue() && !state.isInterrupted() && !state.needsListing();
     }
 
-    /// Records that the hook has run. Call this only after [#advance] has succeeded.
+    /// Records that the hook has run. Call this only if [#isHookDue].
     public void hookSucceeded() throws IOException {
         state.hookSucceeded();
     }

@@ -10,10 +10,6 @@ import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.DirectoryItem;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
-/// The two directories of a mirror, which are on the same file system. No operation on them follows a symlink.
-///
-/// @param folder the copy that applications read
-/// @param state the mirror's private directory
 import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 import java.util.Collection;
@@ -21,6 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
+/// The two directories of a mirror, which are on the same file system. No operation on them follows a symlink.
+///
+/// @param folder the copy that applications read
+/// @param state the mirror's private directory
 public record MirrorDisk(FolderRoot folder, FolderRoot state) {
     /// Above this number of paths, syncing the whole file system is faster than syncing each path.
     private static final int SYNCED_SINGLY_MAX = 16;

@@ -7,10 +7,10 @@ import dev.lockstep.disk.content.read.FileDigests;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.Location;
+import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.disk.folder.Renames;
+import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
-/// Collects and verifies the contents that an update needs. Each is stored in `downloads/` under its digest, so an
-/// interrupted download resumes after a restart and from any server. Only [#progress] is thread-safe.
 import dev.lockstep.disk.linux.Errno;
 import java.io.EOFException;
 import java.io.IOException;
@@ -20,8 +20,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+/// Collects and verifies the contents that an update needs. Each is stored in `downloads/` under its digest, so an
+/// interrupted download resumes after a restart and from any server. Only [#progress] is thread-safe.
 final class MirrorDownloads {
     private static final RelativePath DIRECTORY = RelativePath.of("downloads");
     private static final int BUFFER_BYTES = 64 << 10;
@@ -156,6 +159,28 @@ final class MirrorDownloads {
             file.truncate(0);
         }
         return isRight;
+    }
+
+    /// Takes back the files that an interrupted update has left at a path of the private directory, so that they
+    /// do not have to be downloaded again.
+    void salvage(RelativePath path, Predicate<Content> isDownload) throws IOException {
+        Stamp found = disk.state().stat(path);
+        if (found != null && found.kind() == Kind.DIRECTORY) {
+            for (Name name : MirrorDisk.names(disk.state(), path)) {
+                salvage(path.child(name), isDownload);
+            }
+        } else if (found != null
+                && found.links() == 1
+                && MirrorDisk.content(disk.state(), path, found)
+                                .filter(isDownload)
+                                .orElse(null)
+                        instanceof Content.File content) {
+            disk.createPrivate(DIRECTORY);
+            if ((found.mode() & 0200) == 0) {
+                disk.state().chmod(path, 0600);
+            }
+            disk.state().rename(path, disk.state(), path(content), RenameMode.REPLACE);
+        }
     }
 
     /// Creates a file with a fetched content in the private directory. The last use consumes the download.

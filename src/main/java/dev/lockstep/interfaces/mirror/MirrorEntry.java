@@ -5,6 +5,8 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.disk.folder.metadata.Stamp;
+import java.util.stream.LongStream;
+
 /// A file, directory or symlink that a mirror should have.
 ///
 /// @param id identifies the entry across renames
@@ -12,8 +14,6 @@ import dev.lockstep.disk.folder.metadata.Stamp;
 ///     could not update them otherwise
 /// @param changed the commit that last changed the entry
 /// @param stamp the [#stampOf] the file when its content was last verified, or [#UNVERIFIED]
-import java.util.stream.LongStream;
-
 public record MirrorEntry(long id, Content content, int mode, long mtimeNanos, Revision changed, long stamp) {
     public static final long UNVERIFIED = 0;
 

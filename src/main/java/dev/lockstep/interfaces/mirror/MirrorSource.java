@@ -3,7 +3,6 @@ package dev.lockstep.interfaces.mirror;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
-/// The servers from which a mirror reads. All paths are relative to the mirrored directory.
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -11,8 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+/// The servers from which a mirror reads. All paths are relative to the mirrored directory.
 public interface MirrorSource {
-    /// Thrown if the requested changes or bytes are no longer available. The mirror then lists the directory again.
+    /// Thrown if the requested changes or bytes are no longer available. The mirror then lists the directory
+    /// again.
     final class Outdated extends IOException {
         public Outdated(String reason) {
             super(reason);

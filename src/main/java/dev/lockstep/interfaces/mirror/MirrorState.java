@@ -13,9 +13,9 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+
 /// What a mirror has placed: a position, the tree at that position, and the updates that were begun since then.
 /// Every change is written to the state file first. Not thread-safe.
-
 final class MirrorState {
     private final MirrorStateFile file;
     private final NavigableMap<RelativePath, MirrorEntry> entries = new TreeMap<>();
@@ -69,9 +69,13 @@ final class MirrorState {
         return Optional.ofNullable(paths.get(content));
     }
 
+    boolean isBeingPlaced(Content content) {
+        return begunContents.contains(content);
+    }
+
     boolean isFromServer(RelativePath path, Content content) {
         MirrorEntry placed = entries.get(path);
-        return (placed != null && placed.content().equals(content)) || begunContents.contains(content);
+        return (placed != null && placed.content().equals(content)) || isBeingPlaced(content);
     }
 
     /// Returns the path from which an entry of [ReplacedFiles#SWAP] came, or its name if that is unknown.
@@ -97,8 +101,8 @@ final class MirrorState {
 
     /// Records a new position.
     ///
-    /// @param syncs whether the record must be durable. The record of a single commit may be lost, because applying
-    ///     that commit again changes nothing
+    /// @param syncs whether the record must be durable. The record of a single commit may be lost, because
+    ///     applying that commit again changes nothing
     void reach(
             MirrorSource.Position next,
             List<RelativePath> removed,

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-/// The append-only file of a mirror's [StateRecord]s. Not thread-safe.
 
+/// The append-only file of a mirror's [StateRecord]s. Not thread-safe.
 final class MirrorStateFile {
     private static final RelativePath FILE = RelativePath.of("mirror-state-1");
     private static final RelativePath NEXT = RelativePath.of("mirror-state-1.next");

@@ -11,14 +11,14 @@ import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
-/// Disposes of the entries that an update has taken out of the copy. A file is deleted only if it has bytes that
-/// came from the server. Every other file is a local change, and is moved to `kept/TIME/PATH`.
-///
-/// Files are examined after they have left the copy, so a write just before the replacement is not missed.
 import java.time.format.DateTimeFormatter;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
+/// Disposes of the entries that an update has taken out of the copy. A file is deleted only if it has bytes that
+/// came from the server. Every other file is a local change, and is moved to `kept/TIME/PATH`.
+///
+/// Files are examined after they have left the copy, so a write just before the replacement is not missed.
 final class ReplacedFiles {
     static final RelativePath SWAP = RelativePath.of("swap");
 

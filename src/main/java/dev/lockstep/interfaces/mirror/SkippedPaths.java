@@ -8,9 +8,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-/// The paths that a mirror cannot update on its file system. Each is reported once. Not thread-safe.
 import java.util.function.Consumer;
 
+/// The paths that a mirror cannot update on its file system. Each is reported once. Not thread-safe.
 final class SkippedPaths {
     static final String COLLISION = "the name is taken, probably by one that differs only in case";
 
@@ -19,6 +19,9 @@ final class SkippedPaths {
 
     /// The entries that the file system has rejected. They are not downloaded again until they change.
     private final Map<RelativePath, Revision> impossible = new HashMap<>();
+
+    /// The local entries that could not be moved aside. They are tried again after a restart.
+    private final Set<RelativePath> unremovable = new HashSet<>();
 
     SkippedPaths(Consumer<String> tell) {
         this.tell = tell;
@@ -46,6 +49,15 @@ final class SkippedPaths {
         }
     }
 
+    void reportUnremovable(RelativePath path, FolderException failure) {
+        unremovable.add(path);
+        tell.accept("warning: " + path + " is not on the server, but cannot be moved aside: " + failure.reason());
+    }
+
+    boolean isUnremovable(RelativePath path) {
+        return unremovable.contains(path);
+    }
+
     boolean isImpossible(RelativePath path, MirrorEntry entry) {
         return entry.changed().equals(impossible.get(path));
     }
@@ -56,6 +68,6 @@ final class SkippedPaths {
                 .map(entry -> entry.stamp() != MirrorEntry.UNVERIFIED)
                 .orElse(true));
         impossible.keySet().retainAll(reported);
-        return reported.size();
+        return reported.size() + unremovable.size();
     }
 }

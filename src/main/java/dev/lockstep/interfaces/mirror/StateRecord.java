@@ -17,11 +17,11 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-/// One record of a mirror's state file, with its encoding. Each record ends with a CRC-32C of its bytes.
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
+/// One record of a mirror's state file, with its encoding. Each record ends with a CRC-32C of its bytes.
 sealed interface StateRecord {
     /// Announces an update before it changes the copy (write-ahead logging).
     ///

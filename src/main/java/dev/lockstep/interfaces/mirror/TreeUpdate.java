@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-/// The entries that a mirror has to add, check or remove in order to reach a position. Not thread-safe.
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
+/// The entries that a mirror has to add, check or remove in order to reach a position. Not thread-safe.
 final class TreeUpdate {
     private final MirrorState state;
     private final NavigableMap<RelativePath, MirrorEntry> wanted = new TreeMap<>();

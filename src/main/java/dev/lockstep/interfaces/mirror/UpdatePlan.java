@@ -18,24 +18,25 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-/// Compares an update with the disk, and lists the operations that make them equal. It only reads the disk.
+
+/// Compares an update with the disk, and lists the operations that make them equal.
 ///
 /// There is no operation for renames. A directory that was moved or replaced is rebuilt from local copies, and
 /// then appears with a single rename. Local changes and interrupted updates need no special cases, because the
 /// plan depends on what is on the disk.
-
 final class UpdatePlan {
     /// The operations run in this order. A symlink thus follows the files that it points to, and an old release is
     /// modified or removed only after the symlink has left it.
     enum Phase {
         PREPARATION,
         FILES,
+        /// Directories with symlinks that point out of them.
+        LINKING_DIRECTORIES,
         SYMLINKS,
         FORMER_TARGETS,
         REMOVALS
@@ -67,6 +68,7 @@ final class UpdatePlan {
     private final MirrorState state;
     private final TreeUpdate update;
     private final SkippedPaths skipped;
+    private final LinkTargets targets;
     private final List<PathOperation> operations = new ArrayList<>();
 
     /// For each directory that has been examined, whether its entries need operations of their own.
@@ -83,6 +85,7 @@ final class UpdatePlan {
         this.state = state;
         this.update = update;
         this.skipped = skipped;
+        this.targets = new LinkTargets(Bytes.utf8(disk.folder().location().toString()));
         if (update.isComplete()) {
             removeUnwantedIn(RelativePath.ROOT);
         }
@@ -132,16 +135,13 @@ final class UpdatePlan {
             planCollision(path);
             return false;
         }
+        if (found.kind() == Kind.DIRECTORY && (found.mode() & 0700) != 0700) {
+            // After such a local chmod, the directory could be neither examined nor replaced.
+            disk.folder().chmod(path, found.attributes().mode() | 0700);
+        }
         MirrorEntry placed = state.entries().get(path);
         boolean isUntouched = placed != null && placed.stamp() == MirrorEntry.stampOf(found);
-        boolean isReusable = wanted.isDirectory()
-                ? found.kind() == Kind.DIRECTORY
-                        && (placed == null || placed.id() == wanted.id())
-                        && !state.mayBeReplaced(path)
-                : isUntouched
-                        ? Objects.requireNonNull(placed).content().equals(wanted.content())
-                        : disk.has(path, found, wanted.content());
-        if (!isReusable) {
+        if (!isReusable(path, found, wanted)) {
             build(path, Effect.REPLACE);
             return false;
         }
@@ -161,8 +161,21 @@ final class UpdatePlan {
         return wanted.isDirectory();
     }
 
-    /// Plans a path that leads to an entry with another spelling. That entry makes way only if it is not wanted, as
-    /// after a rename that changes only the case.
+    /// Returns whether the entry on disk is the wanted one, apart from its attributes.
+    private boolean isReusable(RelativePath path, Stamp found, MirrorEntry wanted) throws IOException {
+        MirrorEntry placed = state.entries().get(path);
+        if (wanted.isDirectory()) {
+            return found.kind() == Kind.DIRECTORY
+                    && (placed == null || placed.id() == wanted.id())
+                    && !state.mayBeReplaced(path);
+        }
+        return placed != null && placed.stamp() == MirrorEntry.stampOf(found)
+                ? placed.content().equals(wanted.content())
+                : disk.has(path, found, wanted.content());
+    }
+
+    /// Plans a path that leads to an entry with another spelling. That entry makes way only if it is not wanted,
+    /// as after a rename that changes only the case.
     private void planCollision(RelativePath path) throws IOException {
         Optional<RelativePath> other = names(path.parent()).stream()
                 .filter(name -> name.toString().equalsIgnoreCase(path.name().toString()))
@@ -190,28 +203,27 @@ final class UpdatePlan {
 
     private void build(RelativePath path, Effect effect) {
         SortedMap<RelativePath, MirrorEntry> subtree = update.subtree(path);
-        // A directory is treated like a symlink if one of its symlinks may point out of it.
-        boolean isLink = subtree.entrySet().stream()
-                .anyMatch(one -> one.getValue().content() instanceof Content.Symlink(Bytes target)
-                        && (one.getKey().equals(path)
-                                || target.toUtf8().startsWith("/")
-                                || target.toUtf8().contains("..")));
+        boolean linksOut = subtree.entrySet().stream()
+                .flatMap(one -> targets.of(one.getKey(), one.getValue().content()).stream())
+                .anyMatch(target -> !target.startsWith(path));
+        Phase phase = subtree.firstEntry().getValue().content() instanceof Content.Symlink
+                ? Phase.SYMLINKS
+                : linksOut ? Phase.LINKING_DIRECTORIES : Phase.FILES;
         Revision last = subtree.values().stream()
                 .map(MirrorEntry::changed)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
-        operations.add(new PathOperation(path, subtree, effect, isLink ? Phase.SYMLINKS : Phase.FILES, last));
+        operations.add(new PathOperation(path, subtree, effect, phase, last));
     }
 
     /// Postpones the changes in a directory that a symlink leaves, as in a blue-green deployment. The mirror still
     /// serves that directory, although the server may already be filling it with the next release.
     private void postponeFormerTargets() {
-        LinkTargets targets =
-                new LinkTargets(Bytes.utf8(disk.folder().location().toString()));
+
         Set<RelativePath> former = new HashSet<>();
         NavigableSet<RelativePath> next = new TreeSet<>();
         operations.stream()
-                .filter(operation -> operation.phase() == Phase.SYMLINKS)
+                .filter(operation -> operation.phase() != Phase.FILES)
                 .forEach(operation -> operation.subtree().forEach((path, entry) -> {
                     targets.of(path, entry.content()).ifPresent(next::add);
                     Optional.ofNullable(state.entries().get(path))
@@ -239,10 +251,14 @@ final class UpdatePlan {
     }
 
     private void remove(RelativePath path) {
+        if (skipped.isUnremovable(path)) {
+            return;
+        }
         operations.add(new PathOperation(path, new TreeMap<>(), Effect.REMOVE, Phase.REMOVALS, Revision.NONE));
     }
 
-    /// Returns false if an existing path leads to an entry with another name, as on a case-insensitive file system.
+    /// Returns false if an existing path leads to an entry with another name, as on a case-insensitive file
+    /// system.
     private boolean hasExactName(RelativePath path) throws IOException {
         MirrorEntry placed = state.entries().get(path);
         return (placed != null && placed.stamp() != MirrorEntry.UNVERIFIED)

@@ -10,8 +10,6 @@ import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.disk.folder.Renames;
 import dev.lockstep.disk.folder.metadata.Stamp;
-/// Carries out the operations of one [UpdatePlan]. Operation number N builds its entries at `build/N`. When all are
-/// durable, `build` is renamed to `swap`, and each operation exchanges `swap/N` with its path in the copy.
 import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+/// Carries out the operations of one [UpdatePlan]. Operation number N builds its entries at `build/N`. When all
+/// are durable, `build` is renamed to `swap`, and each operation exchanges `swap/N` with its path in the copy.
 final class UpdateWriter {
     private static final RelativePath BUILD = RelativePath.of("build");
 
@@ -47,6 +47,7 @@ final class UpdateWriter {
 
     /// Downloads and builds all new entries. The copy is not changed.
     void build(long index) throws IOException {
+        downloads.salvage(BUILD, _ -> true);
         disk.deletePrivate(BUILD);
         Map<RelativePath, Content.File> files = new LinkedHashMap<>();
         operations.stream()
@@ -176,7 +177,7 @@ final class UpdateWriter {
         } catch (FolderException failure) {
             switch (failure.errno()) {
                 case NOT_FOUND -> {}
-                case PERMISSION, BUSY -> skipped.report(path, "it cannot be removed: " + failure.reason());
+                case PERMISSION, BUSY -> skipped.reportUnremovable(path, failure);
                 default -> throw failure;
             }
         }

@@ -2,7 +2,6 @@ package dev.lockstep.interfaces.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-/// Tests a mirror that has missed commits, and therefore has to list the directory.
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests a mirror that has missed commits, and therefore has to list the directory.
 final class MirrorTest implements MirrorSource {
     private final SortedMap<RelativePath, MirrorEntry> tree = new TreeMap<>();
     private final Map<Content, Bytes> contents = new HashMap<>();
@@ -68,13 +68,35 @@ final class MirrorTest implements MirrorSource {
         save("blue/index", "third");
         save("green/page", "second, corrected");
 
-        MirrorState placed = new MirrorState(disk.state());
-        UpdatePlan plan =
-                new UpdatePlan(disk, placed, TreeUpdate.ofListing(placed, this), new SkippedPaths(warnings::add));
+        assertThat(plannedPaths()).containsExactly("green/style", "green/page", "current", "blue/index", "blue/page");
+    }
 
-        assertThat(plan.operations())
-                .map(operation -> operation.path().toString())
-                .containsExactly("green/style", "green/page", "current", "blue/index", "blue/page");
+    @Test
+    void newReleaseWithSymlinksOfItsOwnPrecedesTheSymlinkToIt() throws IOException {
+        put("red", new Content.Directory());
+        put("red/uploads", new Content.Symlink(Bytes.utf8("../green")));
+        put("current", new Content.Symlink(Bytes.utf8("red")));
+        save("red/page", "corrected later");
+
+        assertThat(plannedPaths()).containsExactly("red", "current");
+    }
+
+    private List<String> plannedPaths() throws IOException {
+        MirrorState placed = new MirrorState(disk.state());
+        return new UpdatePlan(disk, placed, TreeUpdate.ofListing(placed, this), new SkippedPaths(warnings::add))
+                .operations().stream()
+                        .map(operation -> operation.path().toString())
+                        .toList();
+    }
+
+    @Test
+    void filesOfAnInterruptedUpdateAreNotDownloadedAgain() throws IOException {
+        Files.writeString(Files.createDirectory(state.resolve("build")).resolve("0"), "second");
+        save("green/page", "second");
+        advance();
+
+        assertThat(copy.resolve("green/page")).hasContent("second");
+        assertThat(downloads).containsExactly("blue/page");
     }
 
     @Test

@@ -5,15 +5,15 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
 /// An API credential that all servers accept.
 ///
 /// @param role `read`, `write` or `admin`
 /// @param secret the digest of the secret
 /// @param directory the only directory that the credential may read; empty if the credential is not confined
-import java.util.Optional;
-import java.util.Set;
-import java.util.regex.Pattern;
-
 public record ClusterCredential(String name, String role, Digest secret, Optional<RelativePath> directory) {
     public static final int COUNT_MAX = 10_000;
 

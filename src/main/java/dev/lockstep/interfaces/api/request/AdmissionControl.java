@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.api.request;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -19,6 +20,9 @@ public final class AdmissionControl {
     /// Guests (unprivileged local users) and mirrors may use only three quarters of the heap limit. The rest is
     /// reserved for administrators and for other clients with credentials.
     private static final int GUEST_BYTES_MAX = BYTES_MAX / 4 * 3;
+    /// Mirrors may use only this part of the guests' share, so that local users are still served.
+    private static final int MIRROR_BYTES_MAX = 20 << 20;
+
     private static final int LITTLE_BYTES = 16 << 10;
     /// The maximum number of large responses, such as directory listings, that are built concurrently. Each such
     /// response can use several megabytes until it is serialized.
@@ -31,6 +35,8 @@ public final class AdmissionControl {
 
     private final Semaphore all = new Semaphore(BYTES_MAX);
     private final Semaphore ofGuests = new Semaphore(GUEST_BYTES_MAX);
+    private final Semaphore ofMirrors = new Semaphore(MIRROR_BYTES_MAX);
+    private final Semaphore fileTurns = new Semaphore(MIRROR_TURNS, true);
     private final Semaphore usualTurns = new Semaphore(TURNS, true);
     private final Semaphore mirrorTurns = new Semaphore(MIRROR_TURNS, true);
 
@@ -42,39 +48,42 @@ public final class AdmissionControl {
     }
 
     public Share share(boolean isGuest) {
-        return new Share(isGuest, usualTurns);
+        return isGuest
+                ? new Share(List.of(ofGuests, all), GUEST_BYTES_MAX, usualTurns)
+                : new Share(List.of(all), BYTES_MAX, usualTurns);
     }
 
     public Share shareOfMirror() {
-        return new Share(true, mirrorTurns);
+        return new Share(List.of(ofMirrors, ofGuests, all), MIRROR_BYTES_MAX, mirrorTurns);
     }
 
     /// The resources that one request has reserved: heap memory, and possibly a permit to build a large response.
     /// Only the thread of that request uses this object.
     public final class Share implements AutoCloseable {
-        private final boolean isGuest;
-        private final Semaphore turns;
+        private final List<Semaphore> budgets;
+        private final int bytesMax;
+        private Semaphore turns;
         private int reserved;
         private boolean hasTurn;
 
-        private Share(boolean isGuest, Semaphore turns) {
+        private Share(List<Semaphore> budgets, int bytesMax, Semaphore turns) {
+            this.budgets = budgets;
+            this.bytesMax = bytesMax;
             this.turns = turns;
-            this.isGuest = isGuest;
         }
 
         /// Reserves `wanted` bytes of heap until the request ends. The reservation is capped at the total
         /// limit for all requests, so that even a very large response can be admitted.
         public void reserve(long wanted) throws Busy {
-            int bytes = (int) Math.min(wanted, (isGuest ? GUEST_BYTES_MAX : BYTES_MAX) - reserved);
+            int bytes = (int) Math.min(wanted, bytesMax - reserved);
             if (wanted <= LITTLE_BYTES) {
                 return;
             }
-            if (isGuest && !ofGuests.tryAcquire(bytes)) {
-                throw new Busy();
-            }
-            if (!all.tryAcquire(bytes)) {
-                ofGuests.release(isGuest ? bytes : 0);
-                throw new Busy();
+            for (int taken = 0; taken < budgets.size(); taken++) {
+                if (!budgets.get(taken).tryAcquire(bytes)) {
+                    budgets.subList(0, taken).forEach(budget -> budget.release(bytes));
+                    throw new Busy();
+                }
             }
             reserved += bytes;
         }
@@ -85,6 +94,13 @@ public final class AdmissionControl {
             if (!hasTurn) {
                 throw new Busy();
             }
+        }
+
+        /// Waits for a permit to verify a large file. These permits are separate, because verifying can take long.
+        public void awaitFileTurn() throws Busy, InterruptedException {
+            endTurn();
+            turns = fileTurns;
+            awaitTurn();
         }
 
         /// Takes a permit again after [#endTurn], without a timeout, because a response that has begun cannot be
@@ -104,8 +120,7 @@ public final class AdmissionControl {
         @Override
         public void close() {
             endTurn();
-            all.release(reserved);
-            ofGuests.release(isGuest ? reserved : 0);
+            budgets.forEach(budget -> budget.release(reserved));
             reserved = 0;
         }
     }

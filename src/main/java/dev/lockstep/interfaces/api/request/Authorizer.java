@@ -2,6 +2,7 @@ package dev.lockstep.interfaces.api.request;
 
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.records.ClusterCredential;
+import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.node.Node;
 import dev.lockstep.interfaces.node.checks.FolderAccess;
 import dev.lockstep.interfaces.node.checks.FolderAccess.Wish;
@@ -166,7 +167,9 @@ public final class Authorizer {
             case ClusterAccess.Authentication.Accepted(ClusterCredential credential) ->
                 byClusterCredential(request, route, credential);
             case ClusterAccess.Authentication.Unknown() -> unauthorized();
-            case ClusterAccess.Authentication.NoQuorum() ->
+            case ClusterAccess.Authentication.NoQuorum(boolean isKnown)
+            when !isKnown && request.getHeader(Responses.MIRROR_HEADER) == null -> unauthorized();
+            case ClusterAccess.Authentication.NoQuorum _ ->
                 new Refusal(
                         HttpServletResponse.SC_SERVICE_UNAVAILABLE,
                         "this server has no quorum, so it cannot check the credential; try another server");

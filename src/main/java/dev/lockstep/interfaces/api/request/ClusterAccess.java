@@ -10,11 +10,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
+
 /// Checks, creates and revokes the credentials that all servers accept. Thread-safe; the methods block.
 ///
 /// A node accepts such a credential only if the leader has confirmed the node's catalog within [#LEASE]. A node
 /// that was down, has just joined or is disconnected therefore never accepts a revoked credential.
-
 public final class ClusterAccess {
     private static final Duration LEASE = Duration.ofSeconds(1);
 
@@ -26,8 +26,10 @@ public final class ClusterAccess {
 
         record Unknown() implements Authentication {}
 
-        /// The credential is known, but it may have been revoked.
-        record NoQuorum() implements Authentication {}
+        /// The credential may have been created or revoked without this node.
+        ///
+        /// @param isKnown whether this node's catalog has the credential
+        record NoQuorum(boolean isKnown) implements Authentication {}
     }
 
     public ClusterAccess(Node node) {
@@ -35,11 +37,17 @@ public final class ClusterAccess {
     }
 
     Authentication check(Digest secret) throws InterruptedException {
-        boolean isFresh = node.hasQuorum() && node.queries().freshness().await(LEASE);
+        if (!isFresh()) {
+            return new Authentication.NoQuorum(withSecret(secret).isPresent());
+        }
         return withSecret(secret)
-                .<Authentication>map(
-                        found -> isFresh ? new Authentication.Accepted(found) : new Authentication.NoQuorum())
+                .<Authentication>map(Authentication.Accepted::new)
                 .orElseGet(Authentication.Unknown::new);
+    }
+
+    /// Returns whether this node knows the current credentials.
+    public boolean isFresh() throws InterruptedException {
+        return node.hasQuorum() && node.queries().freshness().await(LEASE);
     }
 
     /// Looks a secret up in this node's catalog, which may be out of date.
@@ -49,7 +57,7 @@ public final class ClusterAccess {
 
     /// Returns the credentials by name. Without a quorum, they may be out of date.
     public SortedMap<String, ClusterCredential> all() throws InterruptedException {
-        boolean _ = node.hasQuorum() && node.queries().freshness().await(LEASE);
+        boolean _ = isFresh();
         return node.read(view -> view.credentials().all());
     }
 

@@ -26,18 +26,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-/// Reads one directory of the folder through the HTTP API. Not thread-safe.
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+/// Reads one directory of the folder through the HTTP API. Not thread-safe.
 final class HttpSource implements MirrorSource {
     /// A server verifies a file before it sends the first byte. It is assumed to read at least this fast.
     private static final long VERIFIED_BYTES_PER_SECOND = 20 << 20;
 
+    /// The maximum number of files of one update that are requested although they have changed since. The server
+    /// reconstructs an earlier tree for each, so a new listing is cheaper.
+    private static final int PAST_CONTENTS_MAX = 256;
+
     private final MirrorServers servers;
     private final RelativePath top;
+    private long pastIndex;
+    private int pastContents;
 
     HttpSource(MirrorServers servers, RelativePath top) {
         this.servers = servers;
@@ -133,6 +139,11 @@ final class HttpSource implements MirrorSource {
             // Without the log index, all mirrors request the same URL, which a cache can answer.
             response = getPast(target, offset, patience);
         } catch (Outdated notCurrent) {
+            pastContents = at == pastIndex ? pastContents + 1 : 1;
+            pastIndex = at;
+            if (pastContents > PAST_CONTENTS_MAX) {
+                throw notCurrent;
+            }
             response = getPast(target + "&at=" + at, offset, patience);
         }
         InputStream body = response.getInputStream();

@@ -41,8 +41,8 @@ import picocli.CommandLine.Parameters;
         description =
                 "Keep a read-only copy of one directory of the folder on this machine. The machine is not a member, and only opens outgoing connections.")
 public final class MirrorCommand implements Callable<Integer> {
-    private static final Pattern URL =
-            Pattern.compile("(https://[^/?#@ ]+|http://(?:localhost|127\\.0\\.0\\.1|\\[::1])(?::\\d+)?)(?:/+(.*?)/*)?");
+    private static final Pattern URL = Pattern.compile(
+            "(https://(?:[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::\\d{1,5})?|http://(?:localhost|127\\.0\\.0\\.1|\\[::1])(?::\\d+)?)(?:/+(.*?)/*)?");
     private static final Duration PROGRESS_EVERY = Duration.ofSeconds(5);
 
     @Parameters(

@@ -12,12 +12,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-/// Creates, checks and locks the directories of a mirror.
 import org.jspecify.annotations.Nullable;
 
-record MirrorDirectories(MirrorDisk disk, DirectoryLock lock) implements AutoCloseable {
+/// Creates, checks and locks the directories of a mirror.
+record MirrorDirectories(MirrorDisk disk, List<DirectoryLock> locks) implements AutoCloseable {
+    private static final String COPY = "mirror-copy";
+
     /// @param given the private directory, or null for `.lockstep` in the copy
     /// @param adopts whether a directory with other files may become a mirror
     static MirrorDirectories open(Path copy, @Nullable Path given, boolean adopts) throws IOException {
@@ -44,17 +47,34 @@ record MirrorDirectories(MirrorDisk disk, DirectoryLock lock) implements AutoClo
         if (!Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(state, "unix:dev"))) {
             throw new IllegalArgumentException("--state must be on the same file system as " + directory);
         }
-        return new MirrorDirectories(
-                disk,
-                DirectoryLock.tryLock(directory)
-                        .orElseThrow(() -> new IOException("another mirror is already running in " + directory)));
+        List<DirectoryLock> locks = List.of(lock(directory), lock(state));
+        if (given != null) {
+            requireSameCopy(directory, state);
+        }
+        return new MirrorDirectories(disk, locks);
+    }
+
+    private static DirectoryLock lock(Path directory) throws IOException {
+        return DirectoryLock.tryLock(directory)
+                .orElseThrow(() -> new IOException("another mirror is already running in " + directory));
+    }
+
+    /// Ties a private directory outside the copy to that copy, so that a wrong path cannot take over other files.
+    private static void requireSameCopy(Path directory, Path state) throws IOException {
+        Path link = state.resolve(COPY);
+        if (!Files.isSymbolicLink(link)) {
+            Files.createSymbolicLink(link, directory);
+        } else if (!Files.readSymbolicLink(link).equals(directory)) {
+            throw new IOException(state + " is the state of " + Files.readSymbolicLink(link)
+                    + "; choose another --state, or delete " + link + " if the copy has moved");
+        }
     }
 
     private static void requireUsable(Path directory, Path state, boolean adopts) throws IOException {
         if (Mirror.hasState(state)) {
             return;
         }
-        if (Files.isDirectory(state) && hasEntries(state)) {
+        if (Files.isDirectory(state) && hasEntries(state) && !Files.isSymbolicLink(state.resolve(COPY))) {
             throw new IOException(
                     state + " contains files, but not the state of a mirror; move it away, or use --state");
         }
@@ -79,7 +99,7 @@ record MirrorDirectories(MirrorDisk disk, DirectoryLock lock) implements AutoClo
 
     @Override
     public void close() {
-        lock.close();
+        locks.forEach(DirectoryLock::close);
         disk.state().close();
         disk.folder().close();
     }

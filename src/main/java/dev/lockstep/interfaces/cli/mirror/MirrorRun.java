@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-/// The main loop of a mirror. It retries failures, runs the hook, and reverts local changes from time to time.
 import java.util.function.Consumer;
 
+/// The main loop of a mirror. It retries failures, runs the hook, and reverts local changes from time to time.
 final class MirrorRun {
     private static final Duration POLL = Duration.ofSeconds(20);
     private static final Duration SCAN_EVERY = Duration.ofMinutes(1);
@@ -26,6 +26,7 @@ final class MirrorRun {
 
     private static final Duration SCAN_EVERY_MAX = Duration.ofMinutes(10);
     private static final Duration HOOK_RETRY = Duration.ofSeconds(20);
+    private static final int RETRY_SHARE = 10;
     private static final int PROBLEMS_MAX = 100;
 
     private final Mirror mirror;
@@ -105,14 +106,15 @@ final class MirrorRun {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
+            long begunNanos = System.nanoTime();
             try {
                 if (round(isWaiting ? POLL : Duration.ZERO) && !isWaiting) {
                     tell.accept(summary() + "; waiting for changes");
                     isWaiting = true;
                 }
             } catch (IOException failure) {
+                pauseAfter(failure, isWaiting ? 0 : System.nanoTime() - begunNanos);
                 isWaiting = false;
-                Thread.sleep(failed(failure));
             }
         }
         throw new IOException(directories.disk().folder().location()
@@ -131,16 +133,41 @@ final class MirrorRun {
                             SCAN_EVERY.toNanos(),
                             SCAN_EVERY_MAX.toNanos());
         }
-        if (isCurrent && mirror.isHookDue() && Polling.left(hookNanos).isZero()) {
-            if (hook.run()) {
-                mirror.hookSucceeded();
-            } else {
-                hookNanos = System.nanoTime() + HOOK_RETRY.toNanos();
-            }
+        if (isCurrent) {
+            runHookIfDue();
         }
         servers.succeeded();
         problems.clear();
         return isCurrent;
+    }
+
+    private void runHookIfDue() throws InterruptedException {
+        if (!mirror.isHookDue() || !Polling.left(hookNanos).isZero()) {
+            return;
+        }
+        try {
+            if (hook.run()) {
+                mirror.hookSucceeded();
+                return;
+            }
+        } catch (IOException failure) {
+            tell.accept("the command of --run will be repeated: " + failure.getMessage());
+        }
+        hookNanos = System.nanoTime() + HOOK_RETRY.toNanos();
+    }
+
+    /// Waits after a failure. If the servers are not its cause, each attempt costs them a complete listing, so the
+    /// pause grows with the duration of the attempt.
+    private void pauseAfter(IOException failure, long tookNanos) throws InterruptedException {
+        Duration pause = failed(failure);
+        if (failure instanceof FolderException || failure instanceof MirrorSource.Unsuitable) {
+            pause = pause.plusNanos(Math.min(RETRY_SHARE * tookNanos, SCAN_EVERY_MAX.toNanos()));
+        }
+        if (!pause.isZero()) {
+            // The commits before the failure have been applied, and may have switched to a new release.
+            runHookIfDue();
+            Thread.sleep(pause);
+        }
     }
 
     private Duration failed(IOException failure) {

@@ -8,7 +8,6 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.UnknownHostException;
-/// Sends a mirror's requests to one of its servers, and chooses the next server after a failure. Not thread-safe.
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +17,7 @@ import java.util.random.RandomGenerator;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
+/// Sends a mirror's requests to one of its servers, and chooses the next server after a failure. Not thread-safe.
 final class MirrorServers {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
@@ -118,8 +118,8 @@ final class MirrorServers {
         retryAfter = Duration.ZERO;
     }
 
-    /// Switches to the next server, and returns how long to wait. The time is zero until all servers have failed, and
-    /// then follows an exponential backoff with jitter.
+    /// Switches to the next server, and returns how long to wait. The time is zero until all servers have failed,
+    /// and then follows an exponential backoff with jitter.
     Duration failOver() {
         current = (current + 1) % servers.size();
         if (++failures % servers.size() != 0) {

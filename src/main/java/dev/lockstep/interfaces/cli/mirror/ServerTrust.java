@@ -26,10 +26,10 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
-/// Decides which servers a mirror trusts. A certificate is accepted if it has one of the given fingerprints, or if a
-/// trusted certificate authority has issued it for the server's name. Thread-safe.
 import org.jspecify.annotations.Nullable;
 
+/// Decides which servers a mirror trusts. A certificate is accepted if it has one of the given fingerprints, or
+/// if a trusted certificate authority has issued it for the server's name. Thread-safe.
 final class ServerTrust implements X509TrustManager {
     private final Set<String> fingerprints = new HashSet<>();
     private final X509TrustManager authorities;

@@ -1,8 +1,6 @@
 package dev.lockstep.interfaces.api.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
-/// Tries to learn something from outside a directory with a credential that is confined to it. Every name and content
-/// outside the directory contains the word "private".
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
@@ -25,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tries to learn something from outside a directory with a credential that is confined to it. Every name and
+/// content outside the directory contains the word "private".
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class ConfinedCredentialIT {
     private static final Digest PRIVATE = Digest.of(Bytes.utf8("private/file"));

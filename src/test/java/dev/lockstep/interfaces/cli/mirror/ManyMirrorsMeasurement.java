@@ -4,11 +4,6 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.interfaces.mirror.Mirror;
 import java.io.IOException;
 import java.net.URI;
-/// Starts many mirrors at once in this process, each with its own directory and TLS connection. It prints the time
-/// until all are up to date, and the delay of small edits. The server must run on this machine.
-///
-/// The arguments are the server's URL, its fingerprint, the secret, a top-level directory of the server's folder, a
-/// directory for the copies, and the number of mirrors.
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +17,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
+/// Starts many mirrors at once in this process, each with its own directory and TLS connection. It prints the time
+/// until all are up to date, and the delay of small edits. The server must run on this machine.
+///
+/// The arguments are the server's URL, its fingerprint, the secret, a top-level directory of the server's folder,
+/// a directory for the copies, and the number of mirrors.
 public final class ManyMirrorsMeasurement {
     private static final int EDITS = 20;
 
