@@ -2369,8 +2369,8 @@ components:
       properties:
         name: {type: string}
         role: {type: string, enum: [read, write, admin]}
-        allServers: {type: boolean}
-        path: {type: [string, 'null'], description: The directory to which the credential is confined}
+        allServers: {type: boolean, description: Present only if all servers accept the credential}
+        path: {type: string, description: Present only if the credential is confined to this directory}
     NewClusterCredential:
       type: object
       required: [name, role]

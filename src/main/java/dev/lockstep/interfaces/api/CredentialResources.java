@@ -29,7 +29,7 @@ final class CredentialResources {
 
     void list(ApiCall call) throws IOException, InterruptedException {
         List<Responses.Granted> all = new ArrayList<>();
-        access.list().forEach((name, role) -> all.add(new Responses.Granted(name, role, false, null)));
+        access.list().forEach((name, role) -> all.add(new Responses.Granted(name, role, null, null)));
         cluster.all()
                 .forEach((name, credential) -> all.add(new Responses.Granted(
                         name,

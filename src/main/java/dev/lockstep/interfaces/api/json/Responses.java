@@ -73,11 +73,13 @@ public final class Responses {
 
     public record Credentials(List<Granted> access) {}
 
+    /// @param allServers true if all servers accept the credential, and otherwise null
     /// @param path the directory to which the credential is confined; null if it is not confined
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Granted(
             String name,
             String role,
-            boolean allServers,
+            @Nullable Boolean allServers,
             @Nullable String path) {}
 
     /// A new credential that all servers accept.

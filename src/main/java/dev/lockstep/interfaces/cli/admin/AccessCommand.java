@@ -48,7 +48,7 @@ public final class AccessCommand implements Callable<Integer> {
                 return ExitCode.OK;
             }
             for (Responses.Granted one : all) {
-                String scope = (one.allServers() ? "  on all servers" : "")
+                String scope = (one.allServers() != null ? "  on all servers" : "")
                         + (one.path() == null ? "" : ", only /" + one.path());
                 System.out.printf("%-20s %s%s%n", one.name(), one.role(), scope);
             }
