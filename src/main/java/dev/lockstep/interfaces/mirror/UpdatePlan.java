@@ -140,14 +140,14 @@ final class UpdatePlan {
             disk.folder().chmod(path, found.attributes().mode() | 0700);
         }
         MirrorEntry placed = state.entries().get(path);
-        boolean isUntouched = placed != null && placed.stamp() == MirrorEntry.stampOf(found);
+
         if (!isReusable(path, found, wanted)) {
             build(path, Effect.REPLACE);
             return false;
         }
         // The record is compared instead of an untouched file, because some file systems round times or ignore modes.
-        boolean hasAttributes = placed != null && isUntouched
-                ? placed.mode() == wanted.mode() && placed.mtimeNanos() == wanted.mtimeNanos()
+        boolean hasAttributes = (placed != null && placed.stamp() == MirrorEntry.stampOf(found))
+                ? (placed.mode() == wanted.mode() && placed.mtimeNanos() == wanted.mtimeNanos())
                 : found.attributes().equals(new Attributes(wanted.mode(), wanted.mtimeNanos()));
         if (hasAttributes) {
             verified.put(path, MirrorEntry.stampOf(found));
@@ -169,7 +169,7 @@ final class UpdatePlan {
                     && (placed == null || placed.id() == wanted.id())
                     && !state.mayBeReplaced(path);
         }
-        return placed != null && placed.stamp() == MirrorEntry.stampOf(found)
+        return (placed != null && placed.stamp() == MirrorEntry.stampOf(found))
                 ? placed.content().equals(wanted.content())
                 : disk.has(path, found, wanted.content());
     }
