@@ -126,14 +126,14 @@ await "web2 has the file of web1" docker exec web2 grep hello /srv/shared/greeti
 
 # --- a mirror ---
 
-docker exec web1 lockstep access add kiosks --role read --path /srv/shared >mirror-secret 2>/dev/null
-chmod 644 mirror-secret
-install --directory --owner 1000 mirror-copy
+docker exec web1 lockstep access add kiosks --role read --path /srv/shared >"$checkout/mirror-secret" 2>/dev/null
+chmod 644 "$checkout/mirror-secret"
+install --directory --owner 1000 "$checkout/mirror-copy"
 docker run --detach --name kiosk --network container:web1 --user 1000 --health-interval 1s \
-  --volume "$PWD/mirror-secret:/run/secret:ro" --volume "$PWD/mirror-copy:/srv" \
+  --volume /srv/mirror-secret:/run/secret:ro --volume /srv/mirror-copy:/srv \
   lockstep mirror http://127.0.0.1:9001/ /srv --secret-file /run/secret >/dev/null
-await "a mirror in the image has the file" grep hello mirror-copy/greeting
-await "its container is healthy" sh -c "docker inspect --format '{{.State.Health.Status}}' kiosk | grep -x healthy"
+await "a mirror in the image has the file" grep hello "$checkout/mirror-copy/greeting"
+await "its container is healthy" on host sh -c "docker inspect --format '{{.State.Health.Status}}' kiosk | grep -x healthy"
 docker kill kiosk web1 web2 >/dev/null
 
 # --- arm64 ---
