@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +49,6 @@ public final class ManyMirrorsMeasurement {
         runs.forEach(run -> Thread.ofPlatform().daemon().start(() -> follow(run)));
         report("start", startNanos, arrivals, count);
         for (int edit = 0; edit < EDITS; edit++) {
-            Thread.sleep(Duration.ofSeconds(1));
             long editNanos = System.nanoTime();
             Files.writeString(original.resolve("edited"), "saved at " + editNanos);
             report("edit", editNanos, arrivals, count);
