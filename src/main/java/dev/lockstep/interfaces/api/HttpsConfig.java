@@ -34,7 +34,8 @@ import java.util.regex.Pattern;
 /// @param certificate the PEM file that contains the certificate and its chain
 /// @param key the PEM file that contains the unencrypted private key in PKCS #8 format
 /// @param keys a key store with the key and the certificates from the two files
-public record HttpsConfig(Address address, Path certificate, Path key, KeyStore keys) {
+/// @param digests the digests of the two files from which the key store was loaded
+public record HttpsConfig(Address address, Path certificate, Path key, KeyStore keys, List<Digest> digests) {
     /// The `KeyStore` API requires a password. The password does not affect security, because the key store
     /// exists only in memory.
     static final String PASSWORD = "lockstep";
@@ -45,13 +46,15 @@ public record HttpsConfig(Address address, Path certificate, Path key, KeyStore 
 
     /// Reads the certificate file and the key file, and checks that the key matches the certificate.
     public static HttpsConfig of(Address address, Path certificate, Path key) throws InvalidConfiguration {
-        try (InputStream in = certificates(certificate)) {
-            List<? extends Certificate> chain =
-                    List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(in));
+        Bytes savedCertificate = read(certificate);
+        Bytes savedKey = read(key);
+        try {
+            List<? extends Certificate> chain = List.copyOf(
+                    CertificateFactory.getInstance("X.509").generateCertificates(certificates(savedCertificate)));
             if (chain.isEmpty()) {
                 throw new InvalidConfiguration("no certificate was found in " + certificate);
             }
-            Matcher found = PEM_KEY.matcher(pem(Files.readAllBytes(key)));
+            Matcher found = PEM_KEY.matcher(pem(savedKey));
             if (!found.find()) {
                 throw new InvalidConfiguration("no private key in PKCS #8 format was found in " + key
                         + "; convert the key with: openssl pkcs8 -topk8 -nocrypt -in " + key);
@@ -63,29 +66,41 @@ public record HttpsConfig(Address address, Path certificate, Path key, KeyStore 
             if (!isFor(parsed, chain.getFirst().getPublicKey())) {
                 throw new InvalidConfiguration(key + " is not the key of the certificate in " + certificate);
             }
-            return new HttpsConfig(address, certificate, key, store(parsed, chain));
-        } catch (IOException unreadable) {
-            throw new InvalidConfiguration("cannot read " + unreadable.getMessage());
+            return new HttpsConfig(
+                    address, certificate, key, store(parsed, chain), digests(savedCertificate, savedKey));
         } catch (GeneralSecurityException | IllegalArgumentException unfit) {
             throw new InvalidConfiguration(certificate + " and " + key + " cannot be used: " + unfit.getMessage());
         }
     }
 
-    /// Opens the certificate file. If the file is not in PEM format, its bytes are passed on unchanged, because
-    /// the file may be in the binary DER format.
-    private static InputStream certificates(Path file) throws IOException {
-        byte[] saved = Files.readAllBytes(file);
+    private static Bytes read(Path file) throws InvalidConfiguration {
+        try {
+            return Bytes.wrap(Files.readAllBytes(file));
+        } catch (IOException unreadable) {
+            throw new InvalidConfiguration("cannot read " + unreadable.getMessage());
+        }
+    }
+
+    private static List<Digest> digests(Bytes savedCertificate, Bytes savedKey) {
+        return List.of(Digest.of(savedCertificate), Digest.of(savedKey));
+    }
+
+    /// Normalizes the text of a certificate file. If the file is not in PEM format, its bytes are passed on
+    /// unchanged, because the file may be in the binary DER format.
+    private static InputStream certificates(Bytes saved) {
         String text = pem(saved);
-        return new ByteArrayInputStream(text.contains("-----BEGIN") ? text.getBytes(StandardCharsets.UTF_8) : saved);
+        return new ByteArrayInputStream(
+                text.contains("-----BEGIN") ? text.getBytes(StandardCharsets.UTF_8) : saved.toArray());
     }
 
-    private static String pem(byte[] saved) {
-        return String.join("\n", SavedText.of(Bytes.wrap(saved)).lines()) + "\n";
+    private static String pem(Bytes saved) {
+        return String.join("\n", SavedText.of(saved).lines()) + "\n";
     }
 
-    /// Reads the certificate file and the key file again.
+    /// Reads the certificate file and the key file again. The key is loaded only if a file has changed, because
+    /// the key store encrypts it with a deliberately slow password hash.
     HttpsConfig renewed() throws InvalidConfiguration {
-        return of(address, certificate, key);
+        return digests(read(certificate), read(key)).equals(digests) ? this : of(address, certificate, key);
     }
 
     /// Returns the SHA-256 hash of the certificate, in hexadecimal.

@@ -42,9 +42,9 @@ final class RenewingTls extends SslContextFactory.Server {
             problem = "";
             if (!found.isSame(shown)) {
                 reload(tls -> tls.setKeyStore(found.keys()));
-                shown = found;
                 log.atInfo().addKeyValue("file", found.certificate()).log("the API uses the renewed certificate");
             }
+            shown = found;
         } catch (InvalidConfiguration unfit) {
             String now = String.valueOf(unfit.getMessage());
             if (!now.equals(problem)) {

@@ -95,6 +95,14 @@ final class RenewingTlsTest {
         }
     }
 
+    /// The files are checked for every new connection, and loading a key is expensive.
+    @Test
+    void unchangedFilesAreNotLoadedAgain() throws Exception {
+        HttpsConfig config = made("first").config(ANY);
+
+        assertThat(config.renewed().keys()).isSameAs(config.keys());
+    }
+
     private static boolean answers(WebCertificate trusted, URI page) throws Exception {
         try (HttpClient client = trusted.client()) {
             return client.send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.discarding())
