@@ -138,6 +138,14 @@ public final class Barrier {
         }
     }
 
+    /// Scans this node's whole folder, without waiting for other nodes.
+    ///
+    /// @return false if the scan has not finished in time
+    boolean scan(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        return awaitOrCancel(watcher.drain().copy(), deadline) && awaitOrCancel(replica.scan(), deadline);
+    }
+
     /// Returns the servers that `lockstep sync` did not wait for, because they were still joining the cluster.
     /// This includes a server that became a voter during the sync.
     static List<String> joining(NodeId self, MemberList members, List<NodeId> asked) {
@@ -158,6 +166,15 @@ public final class Barrier {
             return Futures.await(request, timeout);
         } finally {
             request.cancel(false);
+        }
+    }
+
+    private static boolean awaitOrCancel(CompletableFuture<Void> step, long deadline) throws InterruptedException {
+        try {
+            await(step, left(deadline));
+            return true;
+        } catch (IOException late) {
+            return false;
         }
     }
 
@@ -192,15 +209,6 @@ public final class Barrier {
             List<String> lines =
                     lines("written", replica.unplaced(top, logIndex).join());
             return lines.isEmpty() ? List.of(self + " is still catching up to log index " + logIndex) : lines;
-        }
-
-        private static boolean awaitOrCancel(CompletableFuture<Void> step, long deadline) throws InterruptedException {
-            try {
-                await(step, left(deadline));
-                return true;
-            } catch (IOException late) {
-                return false;
-            }
         }
 
         private List<String> lines(String verb, AwaitedPaths arrears) {

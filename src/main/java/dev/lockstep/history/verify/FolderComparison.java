@@ -19,7 +19,7 @@ public final class FolderComparison {
     public static final String TREE = "verify.tree";
     private static final Duration COMPARE_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration COMPARE_DAMAGED_TIMEOUT = Duration.ofSeconds(5);
-    /// The time that is added to a peer's timeout for each entry in the catalog. A million entries add 17
+    /// The time that one pass over the folder may take for each entry in the catalog. A million entries get 17
     /// minutes.
     private static final Duration TIME_PER_ENTRY = Duration.ofMillis(1);
 
@@ -50,15 +50,17 @@ public final class FolderComparison {
 
     /// Makes all members compare their folders with their catalogs concurrently, and compares the results.
     ///
-    /// @param timeout how long to wait for changes that are in progress. The comparison itself gets additional
-    ///     time, depending on the size of the folder
+    /// @param timeout how long to wait for changes that are in progress. The scan and the comparison get
+    ///     additional time, depending on the size of the folder
     public VerifyReport verify(Duration timeout) throws InterruptedException {
+        boolean isScanned = barrier.scan(passTimeout());
         long deadline = System.nanoTime() + timeout.toNanos();
         long logIndex =
-                Math.max(0, barrier.sync(Barrier.Reach.ALL, true, timeout).index());
+                Math.max(0, barrier.sync(Barrier.Reach.ALL, !isScanned, timeout).index());
         barrier.awaitPlaced(logIndex, Barrier.left(deadline));
         Bytes request = Bytes.utf8(logIndex + " " + timeout.toMillis());
-        Duration patience = timeout.plusSeconds(1).plus(TIME_PER_ENTRY.multipliedBy(entries.getAsLong()));
+        // A peer makes two passes over its folder: the scan and the comparison.
+        Duration patience = timeout.plus(passTimeout().multipliedBy(2));
         Map<NodeId, CompletableFuture<Bytes>> asked = questions.askAll(TREE, request, patience);
         TreeState here = audit.get();
         List<TreeState> trees = new ArrayList<>(List.of(here));
@@ -102,10 +104,15 @@ public final class FolderComparison {
     /// Answers a [#TREE] request from a peer.
     public Bytes tree(Bytes request) throws InterruptedException {
         String[] words = request.toUtf8().split(" ");
+        boolean isScanned = barrier.scan(passTimeout());
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Long.parseLong(words[1]));
-        SyncReport report = barrier.sync(Barrier.Reach.NONE, true, Barrier.left(deadline));
+        SyncReport report = barrier.sync(Barrier.Reach.NONE, !isScanned, Barrier.left(deadline));
         barrier.awaitPlaced(Long.parseLong(words[0]), Barrier.left(deadline));
         return encode(audit.get(), report.done() ? List.of() : report.unsettled());
+    }
+
+    private Duration passTimeout() {
+        return TIME_PER_ENTRY.multipliedBy(entries.getAsLong()).plusSeconds(1);
     }
 
     /// Encodes a tree state as text. The first line has the totals and digests, and each further line has one

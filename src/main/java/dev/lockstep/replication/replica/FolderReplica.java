@@ -572,6 +572,17 @@ public final class FolderReplica implements AutoCloseable {
         }
     }
 
+    /// Scans the whole folder, to find changes that had no event.
+    ///
+    /// @return completes when the scan has finished, even if the changes cannot be committed
+    public CompletableFuture<Void> scan() {
+        Subtree all = new Subtree(RelativePath.ROOT);
+        return ask(scanned -> first.afterBegin(() -> {
+            scanning.hurry(all, true);
+            barriers.addScan(all, scanned);
+        }));
+    }
+
     /// Returns the paths with uncommitted changes that [#barrier(RelativePath, boolean)] would currently wait for
     /// or skip.
     public CompletableFuture<AwaitedPaths> uncommitted(RelativePath top) {

@@ -38,9 +38,13 @@ final class LocalBarriers implements TurnTaker {
     private final Backlog backlog;
     private final Steps steps;
     private final PlacementProblems problems;
+    private final List<ScanWait> scanWaits = new ArrayList<>();
     private final List<Waiting> waiting = new ArrayList<>();
     private final List<Placing> placing = new ArrayList<>();
     private final List<Arriving> arriving = new ArrayList<>();
+
+    /// A caller that waits until the change hints up to a sequence number have been scanned.
+    private record ScanWait(Subtree subtree, long sequence, CompletableFuture<Void> scanned) {}
 
     /// A caller that waits until commits are written to the folder.
     ///
@@ -98,6 +102,11 @@ final class LocalBarriers implements TurnTaker {
         this.problems = problems;
     }
 
+    /// Starts waiting for the scans that have been requested so far.
+    void addScan(Subtree subtree, CompletableFuture<Void> scanned) {
+        scanWaits.add(new ScanWait(subtree, scans.lastSequence(), scanned));
+    }
+
     /// Starts waiting for the local changes in a subtree to be committed.
     ///
     /// @param passed completes when all reported changes are scanned, and the cluster has accepted or rejected
@@ -143,6 +152,9 @@ final class LocalBarriers implements TurnTaker {
             placing.removeIf(one -> isPassed(one, handledIndex, toPlace, passable));
         }
         arriving.removeIf(one -> one.arrived.isDone() || hasArrived(one, handledIndex));
+        scanWaits.removeIf(one -> one.scanned().isDone()
+                || (scans.oldestSequence(one.subtree()) > one.sequence()
+                        && one.scanned().complete(null)));
         waiting.removeIf(barrier -> barrier.passed.isDone());
         if (waiting.isEmpty()) {
             return;

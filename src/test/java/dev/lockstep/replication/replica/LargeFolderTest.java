@@ -370,6 +370,22 @@ final class LargeFolderTest {
         assertThat(looks).isEmpty();
     }
 
+    @Test
+    void requestedScanFindsChangesWithoutEventsAndDoesNotWaitForTheirCommit() throws Exception {
+        write(paths);
+        solo.start();
+        solo.awaitSettled();
+        var _ = solo.holdProposals();
+        Files.writeString(solo.folder.resolve(paths.getLast()), "changed without an event");
+        List<RelativePath> looks = new ArrayList<>();
+        faults.atLook(looks::add);
+
+        List<RelativePath> scanned = solo.answer(solo.replica().scan().thenApply(_ -> List.copyOf(looks)));
+
+        assertThat(scanned).contains(RelativePath.of(paths.getFirst()), RelativePath.of(paths.getLast()));
+        assertThat(solo.status().pending()).isEqualTo(1);
+    }
+
     private void forbidBeforeLastFile(String path) {
         solo.aroundTurn = turn -> {
             turn.run();
