@@ -172,7 +172,8 @@ public final class Authorizer {
             case ClusterAccess.Authentication.NoQuorum _ ->
                 new Refusal(
                         HttpServletResponse.SC_SERVICE_UNAVAILABLE,
-                        "this server has no quorum, so it cannot check the credential; try another server");
+                        "this server has no quorum or is still catching up, so it cannot check the credential;"
+                                + " try another server");
         };
     }
 
