@@ -101,6 +101,10 @@ public final class AfterPowerLoss {
     private final Map<Item, Diagnosis> diagnoses = new HashMap<>();
 
     private final Set<Item> settled = new HashSet<>();
+    /// The changed files that [#settle] has found on disk.
+    private final Set<Inode> present = new HashSet<>();
+
+    private boolean hasSettledOnce;
     private boolean isReading;
     private @Nullable RecentRevisions recent;
 
@@ -213,11 +217,23 @@ public final class AfterPowerLoss {
         IndexRecord base = file.base();
         Optional<HistoryRecord> revision = provenRevision(item, file.path());
         boolean isNamed = waiting.hasName(item) && (base == null || !isMovedAway(base, file));
-        if (base != null && isEdit(item, base, revision)) {
+        if (base == null ? isUncommittedNewFile(file) : isEdit(item, base, revision)) {
             return new Diagnosis(base, revision, Fate.EDIT, isNamed);
         }
         boolean isUnknown = base != null && revision.isEmpty() && isWorthKeeping(item, base, file.path());
         return new Diagnosis(base, revision, isUnknown && !keep(file) ? Fate.CONFLICT_COPY : Fate.REPLACED, isNamed);
+    }
+
+    /// Returns whether the notes in [WaitingChanges] show that a program has created the file, and this node has
+    /// not committed it since. Such a file may equal a known revision, for example after `cp -p` or a restore
+    /// from a backup.
+    private boolean isUncommittedNewFile(Doubtful file) {
+        Item item = file.item();
+        return waiting.hasName(item)
+                && waiting.hasContent(item)
+                && revisions(EntryId.ROOT, file.path(), item.stamp()).stream()
+                        .noneMatch(one -> one.revision().logIndex() > loss.syncedIndex()
+                                && one.by().node().equals(self));
     }
 
     /// Returns whether the power loss has undone a rename that this node made to follow a commit. The file is
@@ -277,6 +293,9 @@ public final class AfterPowerLoss {
             if (record != null) {
                 dirty.entries().add(record.id());
             }
+            if (item != null && observation.isDiffering(inode)) {
+                present.add(inode);
+            }
             if (item == null && record != null) {
                 if (!isDeleted(record)) {
                     index.below(inode).forEach(below -> files.addLast(below.inode()));
@@ -288,6 +307,7 @@ public final class AfterPowerLoss {
                 settle(item, record);
             }
         }
+        hasSettledOnce = true;
     }
 
     /// Recreates the old revisions of appended files in the history, in case the power loss has destroyed them.
@@ -418,10 +438,20 @@ public final class AfterPowerLoss {
             // conflict.
             return;
         }
-        if (isChangedSince(record) || isTouched(record.stamp()) || isDirectoryTouched(record)) {
+        if (!hasExistedInThisRun(record)
+                && (isChangedSince(record) || isTouched(record.stamp()) || isDirectoryTouched(record))) {
             index.remove(record.inode());
             observation.refresh(record.inode());
         }
+    }
+
+    /// Returns whether this node has found or written a missing file since the power loss, so that only a program
+    /// can have deleted it. This happens because files are already replicated while the recovery waits for the
+    /// last scans. The ctime is no evidence in the first pass, where all records are from the previous run, whose
+    /// clock may have been ahead.
+    private boolean hasExistedInThisRun(IndexRecord record) {
+        return present.contains(record.inode())
+                || (hasSettledOnce && record.stamp().ctimeNanos() > loss.beforeNanos());
     }
 
     private boolean isEdit(Item item) {
@@ -459,8 +489,8 @@ public final class AfterPowerLoss {
     /// power loss has then either brought back an old file, or kept a new file but lost its record. The new
     /// record makes reconciliation update or remove the file, instead of proposing it as new. If another file in
     /// the folder already represents that entry, the record is marked as spare, and the duplicate file is
-    /// removed. This also happens to a file that a program has just recreated with the content of an old
-    /// revision, because the content notes of [WaitingChanges] are not consulted for a file without a [#base].
+    /// removed. This also happens to a file that a program has recreated with the content of an old
+    /// revision after the last checkpoint, because [WaitingChanges] has no note about it.
     ///
     /// Any other file gets no index record, and is therefore proposed: as a new file, as an edit of the file that
     /// it replaced, or as a conflict copy.

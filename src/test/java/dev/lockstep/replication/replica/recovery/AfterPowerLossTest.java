@@ -1,13 +1,16 @@
 package dev.lockstep.replication.replica.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.content.Verified;
 import dev.lockstep.replication.replica.FaultyRoot;
 import dev.lockstep.replication.replica.SoloFolder;
+import dev.lockstep.replication.watch.Hint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,11 +73,13 @@ final class AfterPowerLossTest {
     /// @param change the kind of change. It is made while proposals are blocked, and is on disk well before the
     ///     power loss
     @ParameterizedTest
-    @ValueSource(strings = {"edit", "shorten", "earlier", "replace", "delete", "rename", "append"})
+    @ValueSource(strings = {"edit", "shorten", "earlier", "replace", "delete", "rename", "append", "recreate"})
     void uncommittedChangeOnDiskSurvivesAPowerLoss(String change) throws Exception {
         Path file = Files.writeString(solo.folder.resolve("f"), "earlier");
+        Path deleted = Files.writeString(solo.folder.resolve("deleted"), "old text");
         solo.start();
         Files.writeString(file, "committed");
+        Files.delete(deleted);
         solo.awaitSettled();
         solo.pass(Duration.ofSeconds(6));
         var _ = solo.holdProposals();
@@ -90,6 +95,7 @@ final class AfterPowerLossTest {
             case "replace" ->
                 Files.move(Files.writeString(home.resolve("new"), "edited"), file, StandardCopyOption.ATOMIC_MOVE);
             case "delete" -> Files.delete(file);
+            case "recreate" -> Files.writeString(deleted, "old text");
             default -> Files.move(file, solo.folder.resolve("g"));
         }
         var _ = solo.replica().barrier(true);
@@ -105,6 +111,31 @@ final class AfterPowerLossTest {
 
         assertThat(solo.files()).isEqualTo(saved);
         assertThat(solo.catalog.<Long>read(Catalog.View::entries)).isEqualTo(saved.size());
+    }
+
+    /// `cp -p` gives the copy the content and the mtime of a revision that another node replaces or moves meanwhile.
+    @ParameterizedTest
+    @CsvSource({"config, second", "moved, first"})
+    void uncommittedCopyIsNotMistakenForARevisionOfItsOriginal(String name, String text) throws Exception {
+        Path original = Files.writeString(solo.folder.resolve("config"), "first");
+        solo.start();
+        solo.pass(Duration.ofSeconds(6));
+        var _ = solo.holdProposals();
+        Files.setLastModifiedTime(
+                Files.copy(original, solo.folder.resolve("backup")), Files.getLastModifiedTime(original));
+        var _ = solo.replica().barrier(true);
+        solo.pass(Duration.ofSeconds(6));
+        solo.stop();
+        if (name.equals("config")) {
+            solo.peerEdits(name, text);
+        } else {
+            solo.peerMoves("config", name);
+        }
+
+        solo.holdProposals().complete(null);
+        solo.startAfterPowerLoss(solo.syncedIndex.get());
+
+        assertThat(solo.files()).isEqualTo(Map.of(name, text, "backup", "first"));
     }
 
     /// Comparing a large file with its revisions can take minutes. The service manager would kill a node that did
@@ -203,6 +234,42 @@ final class AfterPowerLossTest {
 
         assertThat(node.files()).isEqualTo(Map.of("f", "after"));
         node.close();
+    }
+
+    /// A file that is still being written prolongs the recovery, and other changes are replicated meanwhile.
+    @ParameterizedTest
+    @ValueSource(strings = {"created", "renamed", "received"})
+    void fileThatWasFoundAfterThePowerLossCanBeDeletedDuringTheRecovery(String origin) throws Exception {
+        Path old = Files.writeString(solo.folder.resolve("old"), "text");
+        solo.start();
+        solo.stop();
+        long syncedIndex = solo.logIndex();
+        long bootNanos = TimeUnit.MILLISECONDS.toNanos(SoloFolder.nextMillisecond());
+        Path file = solo.folder.resolve("f");
+        Path clock = home.resolve("clock");
+        await("file timestamps are later than the boot")
+                .until(() -> Files.getLastModifiedTime(Files.writeString(clock, "tick"))
+                                .to(TimeUnit.NANOSECONDS)
+                        > bootNanos);
+        switch (origin) {
+            case "created" -> Files.writeString(file, "text");
+            case "renamed" -> Files.move(old, file);
+            default -> solo.peerCreates("f", "text");
+        }
+        solo.launchAfterPowerLoss(syncedIndex, bootNanos);
+        Files.writeString(solo.folder.resolve("upload"), "incomplete");
+        solo.replica().hint(new Hint.Dirty(RelativePath.of("upload"), Hint.Cause.CREATED));
+        solo.replica().hint(new Hint.Dirty(RelativePath.of("upload"), Hint.Cause.MODIFIED));
+        solo.until(() -> solo.recorded("f") != null);
+        assertThat(solo.replica().isRecovered()).isFalse();
+
+        Files.delete(file);
+        solo.awaitSettled();
+
+        assertThat(file).doesNotExist();
+        assertThat(solo.catalog.<Boolean>read(
+                        view -> view.find(RelativePath.of("f")).isEmpty()))
+                .isTrue();
     }
 
     @Test
