@@ -22,7 +22,7 @@ With --away, one of two servers is offline while an application's log file grows
 server must not grow with that file.
 
 Everything runs in separate namespaces. Exit status 0 means that all checks passed. After a failure, the logs of the
-nodes are kept. With LOCKSTEP_KEEP_DISKS=1, the images of their disks are kept, too.
+nodes and their last commits are kept. With LOCKSTEP_KEEP_DISKS=1, the images of their disks are kept, too.
 """
 
 import argparse
@@ -56,6 +56,7 @@ EXT4_SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2
 MEMORY_BYTES_MAX = 600 * MEGABYTE
 AWAY_BYTES_MAX = 16 * MEGABYTE
 EARLIER_STATES_READ = 40
+COMMITS_KEPT = 500
 # A node that cannot commit syncs its disk every second.
 SYNC_POINTS_SECONDS = 5
 # The wait after a simulated boot. It is needed because the kernel reports its boot time in whole seconds.
@@ -296,8 +297,9 @@ class Site:
                   if path.startswith(COMMON + "/")}
         expected = {path: known for writer in self.writers if writer.ledger is self.ledgers[folder]
                     for path, known in writer.expected().items()} | self.archive[folder] | common
-        return [f"{machine.name}: {path}" for machine in self.having(folder, "server", "reader")
-                for path, _ in sorted(machine.folders[folder].digests().items() ^ expected.items())]
+        return [f"{machine.name} {'lacks' if expected.get(path) == known else 'has an unexpected'} {path} ({known[:12]})"
+                for machine in self.having(folder, "server", "reader")
+                for path, known in sorted(machine.folders[folder].digests().items() ^ expected.items())]
 
     def read(self, folder: str, states: list[Confirmed]) -> None:
         for state in states:
@@ -661,8 +663,12 @@ def main() -> None:
             if hasattr(machine, "process"):
                 # SIGQUIT makes the JVM write a thread dump to the node's log.
                 machine.signal(signal.SIGQUIT)
-            for folder in machine.folders.values():
-                print(folder.request("/v1/status", seconds=5)[1].decode(), file=sys.stderr)
+            for name, folder in machine.folders.items():
+                status = folder.ask("/v1/status", seconds=5)
+                print(status, file=sys.stderr)
+                since = max(0, status.get("appliedIndex", 0) - COMMITS_KEPT)
+                with open(f"{machine.home}.{name}.json", "wb") as file:
+                    file.write(folder.request(f"/v1/changes?since={since}&agreed=true&limit=10000", seconds=5)[1])
         print(f"the logs are in {home}", file=sys.stderr)
         raise
     finally:
