@@ -1,6 +1,7 @@
 package dev.lockstep.cluster.consensus.ratis;
 
 import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.cluster.consensus.ratis.snapshot.OverlappingLog;
 import dev.lockstep.cluster.consensus.ratis.snapshot.ReceivedParts;
 import dev.lockstep.cluster.consensus.ratis.storage.MembersFile;
 import dev.lockstep.cluster.consensus.ratis.storage.UnappliedEntries;
@@ -91,8 +92,9 @@ final class StoredEntries {
         }
     }
 
-    private InstallSnapshotReplyProto receive(InstallSnapshotRequestProto part) throws IOException {
+    private synchronized InstallSnapshotReplyProto receive(InstallSnapshotRequestProto part) throws IOException {
         RaftServer.Division division = division(part.getServerRequest());
+        OverlappingLog.resolve(part, division);
         InstallSnapshotReplyProto reply = server.installSnapshot(withoutKnownMembers(part, division));
         if (part.getSnapshotChunk().getRequestIndex() == 0 && reply.getResult() == InstallSnapshotResult.SUCCESS) {
             ReceivedParts.removeAllBut(

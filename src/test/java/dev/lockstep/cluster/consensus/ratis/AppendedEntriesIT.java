@@ -17,6 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
@@ -26,6 +29,7 @@ import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -34,12 +38,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests how a follower answers a leader that sends log entries.
+/// Tests how a follower answers a leader that sends log entries or a snapshot.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class AppendedEntriesIT {
     /// The name of a Ratis code injection point. Code that is injected there runs on the log writer thread,
     /// before the thread writes anything.
     private static final String WRITER = "SegmentedRaftLogWorker.runWorker";
+
+    private static final String MD5_OF_NOTHING = "d41d8cd98f00b204e9800998ecf8427e";
 
     @TempDir
     private Path home;
@@ -172,6 +178,51 @@ final class AppendedEntriesIT {
         assertThat(cluster.ended("the second request", second).join().getMatchIndex())
                 .isEqualTo(3);
         assertThat(follower.getInfo().getLastAppliedIndex()).isPositive();
+    }
+
+    @Test
+    void followerAppliesItsOwnLogInsteadOfASnapshotThatTheLogCovers() throws IOException {
+        mayWrite.countDown();
+        assertThat(cluster.ended("the entries", server.appendEntriesAsync(request(1, 6))))
+                .isCompleted();
+
+        assertThat(server.installSnapshot(emptySnapshot(1, 3)).getResult())
+                .isEqualTo(InstallSnapshotResult.ALREADY_INSTALLED);
+
+        cluster.await("the log is applied", () -> follower.getInfo().getLastAppliedIndex() == 3);
+        assertThat(follower.getRaftLog().getFlushIndex()).isEqualTo(5);
+    }
+
+    /// If the entries stayed in the log, this node could later send them to other nodes as committed entries.
+    @Test
+    void followerDiscardsALogThatContradictsASnapshot() throws IOException {
+        mayWrite.countDown();
+        assertThat(cluster.ended("the entries", server.appendEntriesAsync(request(1, 6))))
+                .isCompleted();
+
+        assertThat(server.installSnapshot(emptySnapshot(2, 3)).getResult()).isEqualTo(InstallSnapshotResult.SUCCESS);
+        cluster.await("the snapshot is loaded", () -> follower.getInfo().getLastAppliedIndex() == 3);
+        assertThat(cluster.ended("the next entries", server.appendEntriesAsync(request(2, 4, 6)))
+                        .join()
+                        .getMatchIndex())
+                .isEqualTo(5);
+
+        assertThat(follower.getRaftLog().getStartIndex()).isEqualTo(4);
+    }
+
+    private InstallSnapshotRequestProto emptySnapshot(int term, int index) {
+        return InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(request(term, 0).getServerRequest())
+                .setLeaderTerm(term)
+                .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.newBuilder()
+                        .setRequestId("only")
+                        .setTermIndex(TermIndexProto.newBuilder().setTerm(term).setIndex(index))
+                        .addFileChunks(FileChunkProto.newBuilder()
+                                .setFilename("sm/snapshot." + term + "_" + index)
+                                .setFileDigest(ByteString.fromHex(MD5_OF_NOTHING))
+                                .setDone(true))
+                        .setDone(true))
+                .build();
     }
 
     private AppendEntriesRequestProto request(int term, int entries) {

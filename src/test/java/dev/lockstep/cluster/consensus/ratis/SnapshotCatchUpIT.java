@@ -8,6 +8,7 @@ import dev.lockstep.cluster.consensus.MemberChange;
 import dev.lockstep.cluster.consensus.MemberChange.Standing;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -90,6 +91,29 @@ final class SnapshotCatchUpIT {
         join(late);
 
         assertThat(late).allMatch(newcomer -> cluster.state(newcomer).installed() == 1);
+    }
+
+    /// The leader sends its snapshot to every new member. After a key rotation, that member still has its log.
+    @Test
+    void nodeRejoinsWithALogThatIsLongerThanTheSnapshotOfTheLeader() throws IOException {
+        start(SNAPSHOT_ENTRIES);
+        Member learner = RatisCluster.newcomer(4);
+        join(List.of(learner));
+        cluster.state(learner).refuseSyncPoints();
+        proposeUntilSnapshots(1);
+        cluster.proposeUntilCommitted(leader, COMMAND);
+        awaitCaughtUp(learner);
+        cluster.stop(learner);
+        assertThat(cluster.ended("the removal", cluster.log(leader).change(new MemberChange(learner, Standing.GONE))))
+                .isCompleted();
+        Member renewed = cluster.withNewStore(learner);
+        Files.move(
+                cluster.directory(learner).getParent(),
+                cluster.directory(renewed).getParent());
+
+        join(List.of(renewed));
+
+        assertThat(cluster.state(renewed).failures()).isEmpty();
     }
 
     private void proposeLargeCommands() {
