@@ -123,6 +123,15 @@ class Machine(Server):
     def release_disk(self) -> None:
         until("the disk is free", lambda: subprocess.run(["umount", self.home], capture_output=True).returncode == 0, 60)
 
+    def take_image(self) -> None:
+        """Copies the frozen disk, as a hypervisor does. The node would treat a remount as a power loss."""
+        assert os.path.ismount(self.home), f"{self.home} is not a separate disk"
+        run("fsfreeze", "--freeze", self.home)
+        try:
+            run("cp", "--sparse=always", self.disk, self.disk + ".image")
+        finally:
+            run("fsfreeze", "--unfreeze", self.home)
+
     def boot(self) -> None:
         """Simulates a reboot with a new boot id and boot time. Programs may start writing before the node runs."""
         self.mount()
@@ -513,9 +522,7 @@ class Troubles:
         machine.end(signal.SIGKILL)
         with machine.paused():
             self._doubt(machine)
-            machine.release_disk()
-            run("cp", "--sparse=always", machine.disk, machine.disk + ".image")
-            machine.mount()
+            machine.take_image()
         machine.set_clock(self._chance.choice(("+2h", "+0")))
         machine.start("node")
         until("it is up", machine.is_up)
