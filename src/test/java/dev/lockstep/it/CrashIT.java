@@ -122,7 +122,9 @@ final class CrashIT {
     /// The process dies at a fail point, and is restarted with the same command. [EraseIT] covers the fail points
     /// of `lockstep erase`.
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "ERASING_.*")
+    @EnumSource(
+            mode = EnumSource.Mode.MATCH_NONE,
+            names = {"ERASING_.*", "MEMBERS_.*"})
     void crashAtAnyFailPointLosesNoData(FailPoint point) throws Exception {
         Node victim = cluster.node(2);
         prepare();

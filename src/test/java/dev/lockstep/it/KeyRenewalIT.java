@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.base.failpoint.FailPoint;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -114,6 +115,22 @@ final class KeyRenewalIT {
             next.done("sync");
             servers.connect(all.get(i), true);
         }
+    }
+
+    /// The leader then removes itself. Followers with slow disks refuse its key before they acknowledge that.
+    @Test
+    void leaderRenewsItsKeyAlthoughItCannotTransferTheLeadership() throws Exception {
+        Server leader = servers.server(1);
+        leader.inject(FailPoint.MEMBERS_TRANSFERRING, "error");
+        servers.server(2).inject(FailPoint.MEMBERS_ACKNOWLEDGING, "sleep:300");
+        servers.server(3).inject(FailPoint.MEMBERS_ACKNOWLEDGING, "sleep:300");
+        servers.startAll();
+
+        assertThat(leader.done("renew-key", "--timeout", "90")).contains("the new key is");
+
+        Files.writeString(leader.folder().resolve("file"), "with the new key");
+        leader.done("sync", "--all");
+        assertThat(servers.server(2).folder().resolve("file")).hasContent("with the new key");
     }
 
     private static void renew(Server renewed, Server other, String role) throws Exception {

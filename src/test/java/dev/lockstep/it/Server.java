@@ -1,5 +1,6 @@
 package dev.lockstep.it;
 
+import dev.lockstep.base.failpoint.FailPoint;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -63,6 +64,11 @@ final class Server {
     /// Makes the node run with [Launch#BOTH_COMPILERS], from its next start.
     void useBothCompilers() {
         flags = Launch.BOTH_COMPILERS;
+    }
+
+    /// Assigns an action to a fail point, from the next start of the node.
+    void inject(FailPoint point, String action) {
+        flags = List.of("-Dlockstep.failpoints=" + point + "=" + action);
     }
 
     Path configuration() {

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// | `error` | throws an `IOException`, each time, if the point is able to throw |
 /// | `defect` | throws an `IllegalStateException`, each time |
 ///
-/// `EraseIT` kills a node at the fail points that belong to an erasure, and `CrashIT` at the others. Thread-safe.
+/// `EraseIT` kills a node at the fail points that belong to an erasure, `KeyRenewalIT` uses those of a
+/// membership change, and `CrashIT` kills a node at the other points. Thread-safe.
 public enum FailPoint {
     INCARNATION_COUNTED,
     RUN_RECORDED,
@@ -70,6 +71,8 @@ public enum FailPoint {
     ERASING_LOG,
     ERASING_CONTENT,
     ERASING_NOTED,
+    MEMBERS_TRANSFERRING,
+    MEMBERS_ACKNOWLEDGING,
     PERIODIC_ROUND;
 
     /// The exit status that a shell reports after SIGKILL.

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,6 +110,16 @@ public final class Members implements FoundingAnswers.MemberView {
 
     public List<Member> all() {
         return consensus.members().all();
+    }
+
+    /// Returns all members, and this node even if it has just removed itself from the list. Only a leader that
+    /// could not transfer its leadership does that. The other members may refuse its key before it has committed
+    /// the change, so it has to keep calling them to learn that it was removed.
+    public List<Member> allUntilRemoved() {
+        List<Member> all = all();
+        boolean isLeaving =
+                !MemberList.has(all, self.store()) && lostStores(self.node()).contains(self.store());
+        return isLeaving ? Stream.concat(all.stream(), Stream.of(self)).toList() : all;
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
 import dev.lockstep.cluster.members.JoinTerms;
 import dev.lockstep.cluster.members.MemberAddresses;
+import dev.lockstep.cluster.members.Members;
 import dev.lockstep.cluster.members.PeerQuestions;
 import dev.lockstep.cluster.members.Promotion;
 import dev.lockstep.cluster.members.VoterSlots;
@@ -40,7 +41,9 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
             config.secret().flatMap(Secret::problem).ifPresent(problem -> life.tell("warning: " + problem));
             // A reader (a non-voting member) announces its address only to the voters. The other readers learn
             // the address from the voters.
-            PeerQuestions questions = agreement.questions();
+            Members members = agreement.members();
+            PeerQuestions questions =
+                    new PeerQuestions(self, endpoint.port(), members::servers, members::allUntilRemoved);
             Supplier<List<NodeId>> told =
                     terms.duty().isReader() ? agreement.withWitness()::addressees : questions::others;
             MemberAddresses.Audience audience = new MemberAddresses.Audience(

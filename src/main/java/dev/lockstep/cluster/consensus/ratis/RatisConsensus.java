@@ -475,6 +475,11 @@ public final class RatisConsensus implements Consensus {
 
     @Override
     public CompletableFuture<Void> transferLeadership(Member to) {
+        try {
+            FailPoint.MEMBERS_TRANSFERRING.reach();
+        } catch (IOException injected) {
+            return CompletableFuture.failedFuture(injected);
+        }
         return atLeader(
                         TRANSFER,
                         Messages.encode(MemberCodec.encode(to)),

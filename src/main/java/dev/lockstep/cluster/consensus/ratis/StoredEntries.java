@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.consensus.ratis;
 
+import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.cluster.consensus.ratis.snapshot.OverlappingLog;
 import dev.lockstep.cluster.consensus.ratis.snapshot.ReceivedParts;
@@ -138,6 +139,9 @@ final class StoredEntries {
                 confirmed.refused(request, division(request.getServerRequest()));
             } else if (reply.getResult() == AppendResult.SUCCESS && request.getEntriesCount() > 0) {
                 makeTermDurable(request);
+                if (request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry)) {
+                    FailPoint.MEMBERS_ACKNOWLEDGING.pass();
+                }
             }
             return reply;
         });
