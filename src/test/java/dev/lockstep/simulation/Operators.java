@@ -227,8 +227,9 @@ final class Operators {
         SimulatedProcess process = at.process();
         if (process != null && !isAnyDead && process.members().voters().contains(leaving.member())) {
             Member member = leaving.member();
-            RemovalRun run =
-                    run(process, new RemovalRun.Order(member, _ -> false, () -> decided(process, leaving), false));
+            RemovalRun run = run(
+                    process,
+                    new RemovalRun.Order(member, () -> decided(process, leaving), RemovalRun.Purpose.DEPARTURE));
             AtomicBoolean hasEnded = new AtomicBoolean();
             removals++;
             drive(process, run, leaving, hasEnded);

@@ -93,7 +93,9 @@ public final class KeyRenewal {
         }
         try {
             var _ = members.remove(
-                    new RemovalRun.Order(members.required(self.node()), _ -> false, Optional::empty, true), survey);
+                    new RemovalRun.Order(
+                            members.required(self.node()), Optional::empty, RemovalRun.Purpose.RENEWAL_CHECK),
+                    survey);
         } catch (RemovalRun.Needed needed) {
             throw new IOException(
                     self.node() + " keeps its key, because a key renewal would briefly remove the node from the"
@@ -145,7 +147,8 @@ public final class KeyRenewal {
         ordered.acquire();
         try {
             var _ = members.remove(
-                    new RemovalRun.Order(members.required(self.node()), _ -> false, this::updateSuccessor, false),
+                    new RemovalRun.Order(
+                            members.required(self.node()), this::updateSuccessor, RemovalRun.Purpose.RENEWAL),
                     survey);
             return Optional.empty();
         } catch (IOException notNow) {

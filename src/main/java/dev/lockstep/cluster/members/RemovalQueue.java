@@ -36,12 +36,27 @@ record RemovalQueue(VoterRemoval current, MemberList members, Predicate<NodeId> 
                     .filter(_ -> !isOwn && unchanged.compareTo(STEP_MAX) < 0 && answers.test(current.by()));
         }
         return current.successor()
-                .filter(successor -> !successor.equals(next.store()) && isReturning(successor))
+                .filter(successor ->
+                        !successor.equals(next.store()) && isReturning(successor, unchanged.compareTo(RETURN_MAX) < 0))
                 .map(_ -> current.node() + " is renewing its key");
     }
 
-    private boolean isReturning(StoreId successor) {
-        boolean isInTime = unchanged.compareTo(RETURN_MAX) < 0;
+    /// Like [#obstacle], for a removal that is part of a key renewal. If only one server would remain, the renewal
+    /// waits for an earlier one without a time limit, because that server would have the only copy of new versions.
+    Optional<String> obstacleToRenewal(VoterRemoval next) {
+        boolean leavesOneServer = members.servers().size() == 2 && MemberList.has(members.servers(), next.store());
+        boolean isAnotherAway = !MemberList.has(members.all(), current.store())
+                && current.successor()
+                        .filter(successor -> isReturning(successor, true))
+                        .isPresent();
+        return obstacle(next)
+                .or(() -> Optional.of(current.node()
+                                + " has not returned from its key renewal, so only one server would remain. Start "
+                                + current.node() + ", or add a server")
+                        .filter(_ -> leavesOneServer && isAnotherAway));
+    }
+
+    private boolean isReturning(StoreId successor, boolean isInTime) {
         if (MemberList.has(members.readers(), successor)) {
             return isInTime && MemberList.has(members.writers(), successor) && VoterSlots.isAnyFree(members);
         }

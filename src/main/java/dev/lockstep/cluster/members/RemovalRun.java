@@ -81,22 +81,30 @@ public final class RemovalRun {
     ///
     /// @param isForced decides whether to continue even if the quorum or the last copies of files would be lost
     /// @param renewal called just before the member's state directory is permanently banned
-    /// @param isTrial whether to stop before the member's state directory is banned. Later removals in the
-    ///     [RemovalQueue] keep waiting for this removal
     /// @param heir the member that takes over the vote, or empty if the member leaves the cluster
     public record Order(
-            Member leaving, Predicate<Departure> isForced, Renewal renewal, boolean isTrial, Optional<Member> heir) {
-        public Order(Member leaving, Predicate<Departure> isForced, Renewal renewal, boolean isTrial) {
-            this(leaving, isForced, renewal, isTrial, Optional.empty());
-        }
-
-        public static Order transfer(Member voter, Member heir) {
-            return new Order(voter, _ -> false, Optional::empty, false, Optional.of(heir));
+            Member leaving, Predicate<Departure> isForced, Renewal renewal, Purpose purpose, Optional<Member> heir) {
+        public Order(Member leaving, Renewal renewal, Purpose purpose) {
+            this(leaving, _ -> false, renewal, purpose, Optional.empty());
         }
 
         public Order(Member leaving, Predicate<Departure> isForced) {
-            this(leaving, isForced, Optional::empty, false);
+            this(leaving, isForced, Optional::empty, Purpose.DEPARTURE, Optional.empty());
         }
+
+        public static Order transfer(Member voter, Member heir) {
+            return new Order(voter, _ -> false, Optional::empty, Purpose.DEPARTURE, Optional.of(heir));
+        }
+    }
+
+    public enum Purpose {
+        /// The member leaves the cluster, or gives up its vote.
+        DEPARTURE,
+        /// The run only checks that a key renewal is possible, and stops before the member's state directory is
+        /// banned. Later removals in the [RemovalQueue] keep waiting for the renewal.
+        RENEWAL_CHECK,
+        /// The member rejoins with a new key.
+        RENEWAL
     }
 
     @FunctionalInterface
@@ -203,7 +211,9 @@ public final class RemovalRun {
                 .filter(current -> current.successor()
                         .filter(store -> isBarred(current.node(), store))
                         .isEmpty())
-                .flatMap(current -> queue(current).obstacle(own));
+                .flatMap(current -> order.purpose() == Purpose.DEPARTURE
+                        ? queue(current).obstacle(own)
+                        : queue(current).obstacleToRenewal(own));
     }
 
     private boolean isBarred(NodeId node, StoreId store) {
@@ -349,7 +359,7 @@ public final class RemovalRun {
     // --- changing the member list ---
 
     private Duration bar(List<StoreId> staying) throws IOException {
-        if (order.isTrial()) {
+        if (order.purpose() == Purpose.RENEWAL_CHECK) {
             return then(null);
         }
         VoterRemoval decided = new VoterRemoval(

@@ -62,6 +62,24 @@ final class RemovalQueueTest {
         assertThat(obstacleOfB(RENEWAL, voting, true, Duration.ZERO)).isEmpty();
     }
 
+    private static Optional<String> obstacleToLateRenewalOfB(VoterRemoval current, Member... servers) {
+        MemberList members = new MemberList(5, List.of(servers), List.of());
+        return new RemovalQueue(current, members, _ -> false, Duration.ofDays(1)).obstacleToRenewal(leaving(B));
+    }
+
+    @Test
+    void secondKeyRenewalWaitsWithoutATimeLimitIfOnlyOneServerWouldRemain() {
+        assertThat(obstacleToLateRenewalOfB(RENEWAL, B, C)).get().asString().contains("Start a, or add a server");
+        assertThat(obstacleToLateRenewalOfB(RENEWAL, B, C, member("e", "e"))).isEmpty();
+    }
+
+    @Test
+    void clusterOfTwoServersCanRenewItsKeys() {
+        assertThat(obstacleToLateRenewalOfB(RENEWAL, RENEWED_A, B)).isEmpty();
+        assertThat(obstacleToLateRenewalOfB(leaving(A).at(VoterRemoval.Stage.DECIDED), B, C))
+                .isEmpty();
+    }
+
     @Test
     void voterRemovalStopsWaitingForAKeyRenewalAfterATimeout() {
         assertThat(obstacleOfB(RENEWAL, WITHOUT_A, false, RemovalQueue.RETURN_MAX))
