@@ -55,6 +55,9 @@ FIRST, SECOND = "shared", "photos"
 EXT4_SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2
 MEMORY_BYTES_MAX = 600 * MEGABYTE
 AWAY_BYTES_MAX = 16 * MEGABYTE
+# The oracle expects every old version, so the history has to stay below its default limit of 10 GiB. Most of the history
+# consists of versions of log files. Each program spreads this total size of versions over the whole run.
+LOG_VERSIONS_BYTES_MAX = 2500 * MEGABYTE
 EARLIER_STATES_READ = 40
 COMMITS_KEPT = 500
 # A node that cannot commit syncs its disk every second.
@@ -82,12 +85,16 @@ def bytes_below(directory: str) -> int:
     return int(subprocess.run(["du", "-sB1", directory], capture_output=True, text=True).stdout.split()[0])
 
 
+def last_commits(status: dict) -> str:
+    return f"/v1/changes?since={max(0, status.get('appliedIndex', 0) - COMMITS_KEPT)}&agreed=true&limit=10000"
+
+
 class Machine(Server):
     # When busy loops compete for the processor, a node may need its whole shutdown timeout.
     STOP_SECONDS = 90
 
     def __init__(self, network: Network, home: str, host: int, name: str, role: str) -> None:
-        super().__init__(network, tempfile.mkdtemp(dir=home, prefix=name + "."), host, "16G")
+        super().__init__(network, tempfile.mkdtemp(dir=home, prefix=name + "."), host, "32G")
         self.name, self.role = name, role
         # Other tests disable the optimizing JIT compiler. Without it, TLS and hashing would take most of the time.
         self.environment["LOCKSTEP_JAVA_OPTS"] = ""
@@ -169,7 +176,8 @@ class Machine(Server):
 class Site:
     """The machines, the programs that write on them, and the checks of the expected state (the oracle)."""
 
-    def __init__(self, home: str, seed: int) -> None:
+    def __init__(self, home: str, seed: int, seconds: float) -> None:
+        self.seconds = seconds
         self.home, self.chance, self.network = home, random.Random(seed), Network(HOSTS)
         self.machines: list[Machine] = []
         self.writers: list[Writer] = []
@@ -178,7 +186,7 @@ class Site:
         self.archive: dict[str, dict[str, str]] = {FIRST: {}, SECOND: {}}
         self.without_copies: set[str] = set()
         self.single_copies: set[Confirmed] = set()
-        self.built = self.gone = self.reads = self.peak_bytes = 0
+        self.built = self.gone = self.saved_again = self.reads = self.peak_bytes = 0
         self.is_writing = threading.Event()
         self.failures: list[BaseException] = []
 
@@ -262,7 +270,9 @@ class Site:
                         return
                     writer.is_interrupted = True
             # The programs slow down on a busy machine. Otherwise a new node would never catch up.
-            time.sleep(random.uniform(0.3, 1.7) * pause + min(pause, time.monotonic() - began))
+            rest = random.uniform(0.3, 1.7) * pause + min(pause, time.monotonic() - began)
+            share = len(writer.lines) / LOG_VERSIONS_BYTES_MAX if lock is writer.appending else 0
+            time.sleep(max(rest, share * self.seconds))
 
     @contextlib.contextmanager
     def confirmed(self, *machines: Machine) -> Iterator[None]:
@@ -286,7 +296,7 @@ class Site:
     def at_rest(self) -> Iterator[None]:
         with self.confirmed(*self.machines):
             for folder in self.ledgers:
-                until(f"{folder} is at rest", lambda: self.is_at_rest(folder))
+                until(f"{folder} is at rest", lambda: self.is_at_rest(folder) or self.save_destroyed_again(folder))
             yield
 
     def loses_copies(self, machine: Machine) -> None:
@@ -298,12 +308,27 @@ class Site:
 
         docs/guarantees.md documents this limit.
         """
+        return state in self.single_copies or self.is_destroyed(folder, state.digest)
+
+    def is_destroyed(self, folder: str, content: str | None) -> bool:
         rivals = [writer.rival for writer in self.writers if writer.ledger is self.ledgers[folder]]
-        return state in self.single_copies or sum(state.digest in rival.destroyed for rival in rivals) >= 2
+        return sum(content in rival.destroyed for rival in rivals) >= 2
+
+    def save_destroyed_again(self, folder: str) -> None:
+        """Follows the advice of `status` for a current file whose copies programs have destroyed, see `may_be_gone`."""
+        for server in (one.folders[folder] for one in self.having(folder, "server")[:1]):
+            status = server.ask("/v1/status")
+            for path in (one["path"] for one in status.get("unplaceable", ()) if "no server has the content" in one["reason"]):
+                commits = [one for one in server.ask(last_commits(status)).get("changes", ()) if one["path"] == path]
+                if commits and self.is_destroyed(folder, (commits[-1]["digest"] or "").removeprefix("01")):
+                    with contextlib.suppress(FileExistsError), open(os.path.join(server.path, path), "xb") as file:
+                        file.write(os.urandom(200))
+                        self.saved_again += 1
+                        say(f"  saved again, because programs have destroyed all copies: {path}")
 
     def differences(self, folder: str) -> list[str]:
-        common = {path: known for path, known in self.having(folder, "server")[0].folders[folder].digests().items()
-                  if path.startswith(COMMON + "/")}
+        common = {path: known for server in self.having(folder, "server")[:1]
+                  for path, known in server.folders[folder].digests().items() if path.startswith(COMMON + "/")}
         expected = {path: known for writer in self.writers if writer.ledger is self.ledgers[folder]
                     for path, known in writer.expected().items()} | self.archive[folder] | common
         return [f"{machine.name} {'lacks' if expected.get(path) == known else 'has an unexpected'} {path} ({known[:12]})"
@@ -622,7 +647,7 @@ def soak(site: Site, options: argparse.Namespace) -> None:
     site.judge_end()
     say(f"{rounds} rounds, {sum(writer.changes + writer.rival.saves for writer in site.writers)} changes,"
         f" {sum(map(len, site.ledgers.values()))} confirmed states, {site.reads} reads, {site.gone} of versions that programs had overwritten everywhere,"
-        f" at most {site.peak_bytes // MEGABYTE} MB of memory")
+        f" {site.saved_again} current files saved again for that reason, at most {site.peak_bytes // MEGABYTE} MB of memory")
 
 
 def away(site: Site, options: argparse.Namespace) -> None:
@@ -662,7 +687,7 @@ def main() -> None:
         run("mount", "-t", "tmpfs", "none", directory)
     say(f"seed {options.seed}")
     home = tempfile.mkdtemp(prefix="lockstep-soak.")
-    site = Site(home, options.seed)
+    site = Site(home, options.seed, 60 * options.minutes)
     try:
         (away if options.away else soak)(site, options)
     except BaseException:
@@ -673,9 +698,8 @@ def main() -> None:
             for name, folder in machine.folders.items():
                 status = folder.ask("/v1/status", seconds=5)
                 print(status, file=sys.stderr)
-                since = max(0, status.get("appliedIndex", 0) - COMMITS_KEPT)
                 with open(f"{machine.home}.{name}.json", "wb") as file:
-                    file.write(folder.request(f"/v1/changes?since={since}&agreed=true&limit=10000", seconds=5)[1])
+                    file.write(folder.request(last_commits(status), seconds=5)[1])
         print(f"the logs are in {home}", file=sys.stderr)
         raise
     finally:
