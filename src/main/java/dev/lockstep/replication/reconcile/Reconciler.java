@@ -393,6 +393,8 @@ public final class Reconciler {
                 // edit, so the index has to record them before the content can be compared.
                 records.add(new Step.Resume(item, Optional.ofNullable(entry)));
             }
+        } else if (entry != null && isUnmarkedSpare(written, item)) {
+            rebase(written.spare(true));
         } else if (entry != null
                 && !written.isSpare()
                 && isGeneratedByRename(Trees.resumed(written, item), item, entry)) {
@@ -416,6 +418,17 @@ public final class Reconciler {
         } else if (item.isRead()) {
             compareSurplus(written, item);
         }
+    }
+
+    /// Returns whether the item is an unchanged second file of its entry, but is not recorded as a spare. A power
+    /// loss can leave such a record. Both files would then claim the entry's name, and be exchanged forever.
+    private boolean isUnmarkedSpare(IndexRecord record, Item item) {
+        IndexRecord main = record.isSpare() ? null : trees.index().main(record.id());
+        return main != null
+                && !main.inode().equals(record.inode())
+                && trees.disk().isComplete()
+                && trees.disk().item(main.inode()) != null
+                && trees.isUntouched(item);
     }
 
     /// Returns whether a rename may be processed although the scan is not complete. This is allowed only when the

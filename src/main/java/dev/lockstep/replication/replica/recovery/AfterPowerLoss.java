@@ -687,7 +687,11 @@ public final class AfterPowerLoss {
                 ? recent().byMtime().get(stamp.mtimeNanos())
                 : null;
         if (placed != null && !revisions.contains(placed)) {
-            revisions.addFirst(placed);
+            // Files that are written together often have the same mtime. The path then decides.
+            boolean isAmbiguous = revisions.stream()
+                    .flatMap(one -> one.state().stream())
+                    .anyMatch(state -> state.attributes().mtimeNanos() == stamp.mtimeNanos());
+            revisions.add(isAmbiguous ? revisions.size() : 0, placed);
         }
         // Ignore versions that were discarded or reverted. They never became current in the catalog, so this
         // node never wrote them to the folder.

@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.content.Verified;
+import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.replication.replica.FaultyRoot;
 import dev.lockstep.replication.replica.SoloFolder;
 import dev.lockstep.replication.watch.Hint;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -234,6 +238,54 @@ final class AfterPowerLossTest {
 
         assertThat(node.files()).isEqualTo(Map.of("f", "after"));
         node.close();
+    }
+
+    /// The folder index assigns two files to one entry, and marks neither as a spare.
+    @ParameterizedTest
+    @CsvSource({"a/f, text", "b/f, text", "a/f, edited", "b/f, edited"})
+    @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void twoFilesOfOneEntryDoNotDisplaceEachOtherForever(String main, String secondText) throws Exception {
+        for (String directory : List.of("a", "b")) {
+            Files.writeString(
+                    Files.createDirectory(solo.folder.resolve(directory)).resolve("f"), "text");
+        }
+        solo.start();
+        solo.stop();
+        solo.peerDeletes("b/f");
+        Entry entry = solo.entry("a/f");
+        solo.index.put(Objects.requireNonNull(solo.recorded("b/f")).being(entry.id(), entry.revision(), false));
+        solo.index.put(Objects.requireNonNull(solo.recorded(main)));
+        Files.writeString(solo.folder.resolve("b/f"), secondText);
+
+        solo.start();
+
+        assertThat(solo.folder.resolve("a/f")).hasContent(secondText);
+        assertThat(solo.folder.resolve("b")).isEmptyDirectory();
+    }
+
+    /// An empty file without an index record can only be identified by its path and its mtime.
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void truncatedFileIsNotAssignedToAnotherEntryWithTheSameMtime(String name) throws Exception {
+        FileTime mtime = FileTime.fromMillis(1_000_000);
+        for (String one : List.of("a", "b")) {
+            Files.setLastModifiedTime(Files.writeString(solo.folder.resolve(one), one.repeat(50_000)), mtime);
+        }
+        solo.start();
+        solo.contents().staged().drop(SoloFolder.file(name.repeat(50_000)).digest());
+        solo.stop();
+        Files.move(
+                Files.setLastModifiedTime(Files.createFile(home.resolve("empty")), mtime),
+                solo.folder.resolve(name),
+                StandardCopyOption.ATOMIC_MOVE);
+
+        solo.launchAfterPowerLoss(0, TimeUnit.MILLISECONDS.toNanos(SoloFolder.nextMillisecond()));
+        solo.until(solo.replica()::isRecovered);
+
+        assertThat(solo.recorded(name))
+                .isNotNull()
+                .extracting(IndexRecord::id)
+                .isEqualTo(solo.entry(name).id());
     }
 
     /// A file that is still being written prolongs the recovery, and other changes are replicated meanwhile.
