@@ -36,8 +36,7 @@ record RemovalQueue(VoterRemoval current, MemberList members, Predicate<NodeId> 
                     .filter(_ -> !isOwn && unchanged.compareTo(STEP_MAX) < 0 && answers.test(current.by()));
         }
         return current.successor()
-                .filter(successor ->
-                        !successor.equals(next.store()) && isReturning(successor, unchanged.compareTo(RETURN_MAX) < 0))
+                .filter(successor -> !successor.equals(next.store()) && isReturning(successor))
                 .map(_ -> current.node() + " is renewing its key");
     }
 
@@ -47,7 +46,8 @@ record RemovalQueue(VoterRemoval current, MemberList members, Predicate<NodeId> 
         boolean leavesOneServer = members.servers().size() == 2 && MemberList.has(members.servers(), next.store());
         boolean isAnotherAway = !MemberList.has(members.all(), current.store())
                 && current.successor()
-                        .filter(successor -> isReturning(successor, true))
+                        .filter(successor -> !MemberList.has(members.voters(), successor)
+                                && !MemberList.has(members.readers(), successor))
                         .isPresent();
         return obstacle(next)
                 .or(() -> Optional.of(current.node()
@@ -56,7 +56,8 @@ record RemovalQueue(VoterRemoval current, MemberList members, Predicate<NodeId> 
                         .filter(_ -> leavesOneServer && isAnotherAway));
     }
 
-    private boolean isReturning(StoreId successor, boolean isInTime) {
+    private boolean isReturning(StoreId successor) {
+        boolean isInTime = unchanged.compareTo(RETURN_MAX) < 0;
         if (MemberList.has(members.readers(), successor)) {
             return isInTime && MemberList.has(members.writers(), successor) && VoterSlots.isAnyFree(members);
         }
