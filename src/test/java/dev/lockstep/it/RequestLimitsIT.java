@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -226,7 +227,11 @@ final class RequestLimitsIT {
 
         assertReplicates();
         assertThat(node().httpApi().get("/v1/search?q=d+x").statusCode()).isEqualTo(200);
-        Await.until("the tree is deleted", PATIENCE, () -> status(stall(head("DELETE /v1/directories/d"))) == 204);
+        Set<Integer> statuses = new LinkedHashSet<>();
+        Await.untilAsserted("the tree is deleted", PATIENCE, () -> {
+            statuses.add(status(stall(head("DELETE /v1/directories/d"))));
+            assertThat(statuses).as(node().logTail()).contains(204);
+        });
         assertReplicates();
     }
 }

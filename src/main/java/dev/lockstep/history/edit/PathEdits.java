@@ -70,8 +70,8 @@ public final class PathEdits {
     /// @param expected decides whether the current revision of the directory may be deleted. The predicate is
     ///     tested before each proposal
     /// @param until a log index. Files that were changed after this index are not deleted
-    /// @param longest the time limit for this call. The remaining entries are left for the next call
-    /// @return the result, or empty if the time limit was reached before all entries were deleted
+    /// @param longest the time limit for this call, which is checked after each batch of deletions
+    /// @return the result, or empty if the time limit was reached and entries remain for the next call
     public Optional<WriteResult> deleteDirectory(
             RelativePath directory, Predicate<Optional<Revision>> expected, long until, Duration longest)
             throws IOException, InterruptedException {
@@ -80,21 +80,21 @@ public final class PathEdits {
         if (found.filter(entry -> !entry.content().isDirectory()).isPresent()) {
             return Optional.of(new WriteResult.Refused(directory + " is not a directory"));
         }
-        boolean isFound = found.isPresent();
-        while (System.nanoTime() - started < longest.toNanos()) {
-            List<RelativePath> lowest = edits.read(view -> lowest(view, directory));
-            if (lowest.isEmpty()) {
-                return Optional.of(
-                        isFound
-                                ? new WriteResult.Done(directory, Optional.empty(), false)
-                                : new WriteResult.Missing(directory + " does not exist"));
-            }
-            WriteResult result = delete(lowest, new Fence(directory, expected, until));
+        if (found.isEmpty()) {
+            return Optional.of(new WriteResult.Missing(directory + " does not exist"));
+        }
+        List<RelativePath> next = edits.read(view -> lowest(view, directory));
+        while (!next.isEmpty()) {
+            WriteResult result = delete(next, new Fence(directory, expected, until));
             if (!(result instanceof WriteResult.Done)) {
                 return Optional.of(result);
             }
+            next = edits.read(view -> lowest(view, directory));
+            if (!next.isEmpty() && System.nanoTime() - started >= longest.toNanos()) {
+                return Optional.empty();
+            }
         }
-        return Optional.empty();
+        return Optional.of(new WriteResult.Done(directory, Optional.empty(), false));
     }
 
     /// Returns up to [#DELETED_TOGETHER] files, symlinks and empty directories at or below a directory.

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -65,6 +66,19 @@ final class PathResourcesIT {
         assertThat(result).containsInstanceOf(WriteResult.Stale.class);
         node.sync();
         assertThat(node.folder().resolve("d/e")).isEmptyDirectory();
+    }
+
+    @Test
+    void deletionThatFinishesAfterItsTimeLimitReportsSuccess() throws Exception {
+        node.write("d/e/file");
+        long until = node.sync();
+        Callable<Optional<WriteResult>> delete =
+                () -> node.paths().deleteDirectory(RelativePath.of("d"), _ -> true, until, Duration.ZERO);
+
+        assertThat(delete.call()).as("after d/e/file").isEmpty();
+        assertThat(delete.call()).as("after d/e").isEmpty();
+        assertThat(delete.call()).as("after d").containsInstanceOf(WriteResult.Done.class);
+        assertThat(delete.call()).containsInstanceOf(WriteResult.Missing.class);
     }
 
     @Test
