@@ -66,6 +66,8 @@ final class KubeletSocketIT {
                 mkdir -p plugins_registry pods/a pods/b 'pods/c d' host
                 mount --bind pods pods && mount --make-private pods && mount --make-shared pods && mount --bind pods host""");
         server = new FakeApiServer(home);
+        // Without a Node object, the driver would remove its own machine from the cluster.
+        server.put("/api/v1/nodes/m1", "{}");
         folder = home.resolve("shared");
         node = new OneNode(folder);
         node.hasState = true;
@@ -430,7 +432,6 @@ final class KubeletSocketIT {
         assertThat(publish("a")).isEqualTo(Code.OK);
         assertThat(publish("b")).isEqualTo(Code.OK);
         node.unsettled = List.of("a large upload");
-        server.put("/api/v1/nodes/m1", "{}");
         assertThat(unpublish(UPLOADS.text(), target("a"))).isEqualTo(Code.OK);
         server.put("/api/v1/nodes/m1", "{\"spec\": {\"unschedulable\": true}}");
         assertThat(unpublish(UPLOADS.text(), target("b"))).isEqualTo(Code.UNAVAILABLE);
