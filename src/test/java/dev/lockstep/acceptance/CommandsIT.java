@@ -31,6 +31,11 @@ final class CommandsIT {
         Scripts.run("places.py");
     }
 
+    @Test
+    void swappedTreeArrivesAfterAnOutage() throws Exception {
+        Scripts.run("large_trees.py", "--shape=deep", "--way=swapped", "--condition=member-off", "--files=200");
+    }
+
     /// The group `lockstep` can remain after the user `lockstep` is removed, because administrators are members
     /// of that group. Reinstalling must work in this state. The test changes only an overlay of `/etc`.
     @ParameterizedTest
