@@ -5,7 +5,7 @@
     sudo scripts/tests/soak.py --away [--minutes 60]
 
 The cluster has three servers and a reader, and two of the servers have a second folder. With --witness, it has two
-servers, a witness and a reader. All nodes have the default heap size. The first folder is so large that every new node
+servers, a witness and a reader. All nodes have a heap of only 112 MB. The first folder is so large that every new node
 needs a snapshot.
 
 Each round injects one fault (a "trouble") while the programs continue to write. On each server, one program writes to
@@ -97,7 +97,7 @@ class Machine(Server):
         super().__init__(network, tempfile.mkdtemp(dir=home, prefix=name + "."), host, "32G")
         self.name, self.role = name, role
         # Other tests disable the optimizing JIT compiler. Without it, TLS and hashing would take most of the time.
-        self.environment["LOCKSTEP_JAVA_OPTS"] = ""
+        self.environment["LOCKSTEP_JAVA_OPTS"] = "-Xmx112m"
         self.folders: dict[str, Folder] = {}
         self.writers: list[Writer] = []
         self.is_disk_failing = False

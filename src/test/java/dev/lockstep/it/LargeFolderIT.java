@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A server with the default heap size joins a cluster that has a very large folder. The server has to install a
+/// A server with a heap of 112 MB joins a cluster that has a very large folder. The server has to install a
 /// snapshot and fetch many files. A soak run uses a million files.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class LargeFolderIT {

@@ -29,6 +29,9 @@ final class Launch {
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:+AOTReplayTraining");
 
+    /// Nodes run without the reserve of the heap, which would hide a queue or cache that exceeds its bound.
+    private static final String WITHOUT_RESERVE = "-Xmx112m";
+
     private Launch() {}
 
     static List<String> program(List<String> arguments) {
@@ -43,6 +46,9 @@ final class Launch {
         command.add("@" + BUILT.resolve(kind + ".options"));
         if (Files.exists(BUILT.resolve(kind + ".aot"))) {
             command.add("-XX:AOTCache=" + BUILT.resolve(kind + ".aot"));
+        }
+        if (kind.equals("node")) {
+            command.add(WITHOUT_RESERVE);
         }
         command.addAll(FLAGS);
         command.addAll(flags);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Clients exhaust each limit of the API, on a node with the default heap size. The node must refuse the excess
+/// Clients exhaust each limit of the API, on a node with a heap of 112 MB. The node must refuse the excess
 /// requests and continue to replicate.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RequestLimitsIT {

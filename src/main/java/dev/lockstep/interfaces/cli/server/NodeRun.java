@@ -140,12 +140,9 @@ public final class NodeRun {
         });
         Runtime.getRuntime().addShutdownHook(hook);
         ExitReason.remove(config.state());
-        try (Node node = Node.start(config, LogFormat::tell, failed);
-                ApiServer api = ApiServer.start(config.http(), https, node, isFirst, board);
-                Periodic resting = Periodic.every("resting-heap", IdleHeap.EVERY, new IdleHeap()::check, failed)) {
-            if (isFirst) {
-                resting.start();
-            }
+        try (Periodic _ = HeapSizing.start(failed);
+                Node node = Node.start(config, LogFormat::tell, failed);
+                ApiServer api = ApiServer.start(config.http(), https, node, isFirst, board)) {
             node.announceApi(api.address());
             LogFormat.tell(config.node() + " runs: folder " + config.folder() + ", state " + config.state()
                     + ", listening for peers on " + node.address() + ", API on http://" + api.address());

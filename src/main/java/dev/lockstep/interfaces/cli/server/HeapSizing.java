@@ -1,0 +1,146 @@
+package dev.lockstep.interfaces.cli.server;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import dev.lockstep.base.periodic.Periodic;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Adapts the size of the heap to the load, as ADR 0046 describes. This needs explicit collections: the serial
+/// collector resizes the heap only in a full collection, and starts one only when the old generation has reached
+/// its maximum size. With another collector, this class only shrinks the heap of an idle process. Thread-safe.
+final class HeapSizing {
+    private static final Duration EVERY = Duration.ofSeconds(1);
+    private static final HeapSizing OF_PROCESS = new HeapSizing();
+
+    /// The start of the process does not count as a burst.
+    private static final int START_CHECKS = 5;
+
+    /// A burst begins when collections take this long between two checks.
+    private static final long BURST_COLLECTING_MILLIS = 30;
+
+    /// The capacity of the old generation in a burst. The JVM makes the young generation half as large, which is
+    /// the purpose of this value. The unused part of the old generation is not resident.
+    private static final long BURST_OLD_BYTES = 192L << 20;
+
+    /// Between two full collections, the old generation may double, or grow by this amount if that is more.
+    private static final long PROMOTED_BYTES = 64L << 20;
+
+    /// A burst is over after this many checks without a collection, even if the process is not idle.
+    private static final int CALM_CHECKS = 30;
+
+    /// The process counts as idle if it has used less than 5 % of a core during this many checks.
+    private static final int IDLE_CHECKS = 5;
+
+    private static final Duration IDLE_CPU_MAX = EVERY.multipliedBy(IDLE_CHECKS).dividedBy(20);
+    private static final int IDLE_FREE_PERCENT = 15;
+    private static final long GROWTH_BYTES_MIN = 8 << 20;
+
+    private final Optional<MemoryPoolMXBean> oldGeneration = ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getName().equals("Tenured Gen"))
+            .findAny();
+
+    private long checkedNanos = System.nanoTime();
+    private long checks;
+    private long lastCheckWithCollection;
+    private long collectedMillis = collectingMillis();
+    private Duration usedCpu = Duration.ZERO;
+    private long restingBytes;
+    private boolean isInBurst;
+
+    private HeapSizing() {}
+
+    /// Sizes the heap until the returned loop is closed. Each node of a process runs such a loop, so that the
+    /// sizing continues when one of the nodes stops.
+    static Periodic start(Consumer<Throwable> failed) {
+        Periodic loop = Periodic.every("heap-size", EVERY, OF_PROCESS::checkIfDue, failed);
+        loop.start();
+        return loop;
+    }
+
+    private synchronized void checkIfDue() {
+        if (System.nanoTime() - checkedNanos >= EVERY.toNanos()) {
+            checkedNanos = System.nanoTime();
+            check();
+        }
+    }
+
+    private void check() {
+        checks++;
+        long recentMillis = collectingMillis() - collectedMillis;
+        if (recentMillis > 0) {
+            lastCheckWithCollection = checks;
+        }
+        boolean isIdle = checks % IDLE_CHECKS == 0 && takeCpuTime().compareTo(IDLE_CPU_MAX) < 0;
+        boolean isBurstOver = isInBurst && checks - lastCheckWithCollection >= CALM_CHECKS;
+        if (isIdle || isBurstOver) {
+            shrink();
+        } else if (!isInBurst && checks > START_CHECKS && recentMillis >= BURST_COLLECTING_MILLIS) {
+            oldGeneration.ifPresent(this::grow);
+        } else {
+            oldGeneration.ifPresent(HeapSizing::limitGarbage);
+        }
+        collectedMillis = collectingMillis();
+    }
+
+    private void shrink() {
+        isInBurst = false;
+        Runtime runtime = Runtime.getRuntime();
+        if (runtime.totalMemory() - restingBytes > GROWTH_BYTES_MIN) {
+            collect(0, IDLE_FREE_PERCENT);
+            restingBytes = runtime.totalMemory();
+        }
+    }
+
+    private void grow(MemoryPoolMXBean old) {
+        isInBurst = true;
+        // The JVM accepts a size only as a ratio to the live data, so a first collection has to measure that data.
+        System.gc();
+        collect(Math.clamp(100 - Math.ceilDiv(100 * liveBytes(old), BURST_OLD_BYTES), 0, 99), 100);
+    }
+
+    private static void limitGarbage(MemoryPoolMXBean old) {
+        long live = liveBytes(old);
+        if (old.getUsage().getUsed() - live > Math.max(live, PROMOTED_BYTES)) {
+            System.gc();
+        }
+    }
+
+    /// Returns the amount of data that survived the last full collection.
+    private static long liveBytes(MemoryPoolMXBean old) {
+        return old.getCollectionUsage().getUsed();
+    }
+
+    /// Returns the CPU time that the process has used since the last call.
+    private Duration takeCpuTime() {
+        Duration before = usedCpu;
+        usedCpu = ProcessHandle.current().info().totalCpuDuration().orElse(before);
+        return usedCpu.minus(before);
+    }
+
+    private static long collectingMillis() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .mapToLong(GarbageCollectorMXBean::getCollectionTime)
+                .sum();
+    }
+
+    /// Runs a full collection that leaves the given share of the old generation free.
+    private static void collect(int freePercentMin, int freePercentMax) {
+        HotSpotDiagnosticMXBean machine = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        String least = machine.getVMOption("MinHeapFreeRatio").getValue();
+        String most = machine.getVMOption("MaxHeapFreeRatio").getValue();
+        setFreeRatios(machine, Integer.toString(freePercentMin), Integer.toString(freePercentMax));
+        System.gc();
+        setFreeRatios(machine, least, most);
+    }
+
+    private static void setFreeRatios(HotSpotDiagnosticMXBean machine, String least, String most) {
+        // The JVM rejects any step after which the minimum would exceed the maximum.
+        machine.setVMOption("MinHeapFreeRatio", "0");
+        machine.setVMOption("MaxHeapFreeRatio", most);
+        machine.setVMOption("MinHeapFreeRatio", least);
+    }
+}
