@@ -75,10 +75,13 @@ class Node:
         self._poller = threading.Thread(target=self._poll, args=(self.process,), daemon=True)
         self._poller.start()
 
+    def stop_polling(self) -> None:
+        self._stopping.set()
+        self._poller.join()
+
     def stop(self, how: signal.Signals = signal.SIGTERM) -> None:
         if self.process:
-            self._stopping.set()
-            self._poller.join()
+            self.stop_polling()
             self.process.send_signal(how)
             self.process.communicate(timeout=START_SECONDS_MAX)
             Path(f"/tmp/.java_pid{self.process.pid}").unlink(missing_ok=True)
