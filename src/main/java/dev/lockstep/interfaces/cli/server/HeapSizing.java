@@ -8,6 +8,7 @@ import java.lang.management.MemoryPoolMXBean;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /// Adapts the size of the heap to the load, as ADR 0046 describes. This needs explicit collections: the serial
 /// collector resizes the heap only in a full collection, and starts one only when the old generation has reached
@@ -19,7 +20,8 @@ final class HeapSizing {
     /// The start of the process does not count as a burst.
     private static final int START_CHECKS = 5;
 
-    /// A burst begins when collections take this long between two checks.
+    /// A burst begins when several collections together take this long between two checks. On a busy machine, a
+    /// single collection can take as long.
     private static final long BURST_COLLECTING_MILLIS = 30;
 
     /// The capacity of the old generation in a burst. The JVM makes the young generation half as large, which is
@@ -47,6 +49,7 @@ final class HeapSizing {
     private long checks;
     private long lastCheckWithCollection;
     private long collectedMillis = collectingMillis();
+    private long collections;
     private Duration usedCpu = Duration.ZERO;
     private long restingBytes;
     private boolean isInBurst;
@@ -78,12 +81,16 @@ final class HeapSizing {
         boolean isBurstOver = isInBurst && checks - lastCheckWithCollection >= CALM_CHECKS;
         if (isIdle || isBurstOver) {
             shrink();
-        } else if (!isInBurst && checks > START_CHECKS && recentMillis >= BURST_COLLECTING_MILLIS) {
+        } else if (!isInBurst
+                && checks > START_CHECKS
+                && recentMillis >= BURST_COLLECTING_MILLIS
+                && total(GarbageCollectorMXBean::getCollectionCount) - collections > 1) {
             oldGeneration.ifPresent(this::grow);
         } else {
             oldGeneration.ifPresent(HeapSizing::limitGarbage);
         }
         collectedMillis = collectingMillis();
+        collections = total(GarbageCollectorMXBean::getCollectionCount);
     }
 
     private void shrink() {
@@ -122,8 +129,12 @@ final class HeapSizing {
     }
 
     private static long collectingMillis() {
+        return total(GarbageCollectorMXBean::getCollectionTime);
+    }
+
+    private static long total(ToLongFunction<GarbageCollectorMXBean> counter) {
         return ManagementFactory.getGarbageCollectorMXBeans().stream()
-                .mapToLong(GarbageCollectorMXBean::getCollectionTime)
+                .mapToLong(counter)
                 .sum();
     }
 
