@@ -15,6 +15,8 @@ from pathlib import Path
 from typing import Any
 
 POLL_SECONDS = 0.5
+# The metrics cost the node much more than the status, and they remember the longest task for minutes.
+METRICS_SECONDS = 4
 PAUSE_SECONDS = 2
 ANSWER_SECONDS_MAX = 30
 START_SECONDS_MAX = 120
@@ -54,6 +56,7 @@ class Node:
         self.processor_seconds = 0.0
         self.collector_seconds = 0.0
         self._counted = (0.0, 0.0)
+        self._metrics_read = 0.0
         self._problem = ""
         self._stopping = threading.Event()
         self._poller = threading.Thread()
@@ -145,8 +148,10 @@ class Node:
         asked = time.monotonic()
         self.status = json.loads(self._get("/v1/status"))
         self.slowest_status = max(self.slowest_status, time.monotonic() - asked)
-        for seconds in re.findall(r"^lockstep_loop_longest_task_seconds\S* (\S+)", self._get("/metrics"), re.MULTILINE):
-            self.longest_task = max(self.longest_task, float(seconds))
+        if asked - self._metrics_read >= METRICS_SECONDS:
+            self._metrics_read = asked
+            for seconds in re.findall(r"^lockstep_loop_longest_task_seconds\S* (\S+)", self._get("/metrics"), re.MULTILINE):
+                self.longest_task = max(self.longest_task, float(seconds))
         self.peak_rss_mb = max(self.peak_rss_mb, self.memory_mb("VmHWM"))
         processor, collector = processor_seconds(pid), collector_seconds(pid)
         self.processor_seconds += processor - self._counted[0]
