@@ -36,6 +36,11 @@ public record Name(Bytes bytes) implements Comparable<Name> {
         return !isDot && !isDotDot;
     }
 
+    /// Estimates the heap bytes of this name.
+    public int heapBytes() {
+        return 16 + bytes.heapBytes();
+    }
+
     /// Whether the bytes are well-formed UTF-8.
     public boolean isUtf8() {
         try {

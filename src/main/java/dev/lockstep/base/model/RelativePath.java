@@ -1,30 +1,47 @@
 package dev.lockstep.base.model;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A path inside a folder, as a list of names starting at the folder's root. [#ROOT] is the folder itself.
+/// A path inside a folder. [#ROOT] is the folder itself. A path consists of its parent and its last name, so the
+/// paths that [#child] returns share their ancestors in memory.
 public final class RelativePath implements Comparable<RelativePath> {
-    public static final RelativePath ROOT = new RelativePath(List.of());
+    public static final RelativePath ROOT = new RelativePath(null, null);
 
-    private final List<Name> names;
+    private static final int OBJECT_BYTES = 32;
+
+    /// The parent and the name are null only for the root.
+    private final @Nullable RelativePath parent;
+
+    private final @Nullable Name name;
     private final int depth;
-    /// The parent and the hash code are computed on first use and cached, because every file operation needs
-    /// both.
-    private @Nullable RelativePath parent;
-
-    private int hash;
+    private final int hash;
+    private final int heapBytes;
 
     /// @param names one [Name] per level, outermost first
     public RelativePath(List<Name> names) {
-        this.names = List.copyOf(names);
-        this.depth = names.size();
+        this(
+                names.isEmpty() ? null : ROOT.append(names.subList(0, names.size() - 1)),
+                names.isEmpty() ? null : names.getLast());
     }
 
+    private RelativePath(@Nullable RelativePath parent, @Nullable Name name) {
+        this.parent = parent;
+        this.name = name;
+        this.depth = parent == null ? 0 : parent.depth + 1;
+        this.hash = parent == null || name == null ? 1 : 31 * parent.hash + name.hashCode();
+        this.heapBytes = parent == null || name == null ? 0 : parent.heapBytes + OBJECT_BYTES + name.heapBytes();
+    }
+
+    /// Returns a new list of the names, outermost first.
     public List<Name> names() {
-        return names;
+        Name[] names = new Name[depth];
+        for (RelativePath at = this; !at.isRoot(); at = at.parent()) {
+            names[at.depth - 1] = at.name();
+        }
+        return Arrays.asList(names);
     }
 
     /// Parses names separated by `/`.
@@ -50,17 +67,44 @@ public final class RelativePath implements Comparable<RelativePath> {
     }
 
     public RelativePath child(Name name) {
-        Name[] all = names.toArray(new Name[names.size() + 1]);
-        all[names.size()] = name;
-        RelativePath child = new RelativePath(List.of(all));
-        child.parent = this;
-        return child;
+        return new RelativePath(this, name);
+    }
+
+    private RelativePath append(List<Name> names) {
+        RelativePath path = this;
+        for (Name next : names) {
+            path = path.child(next);
+        }
+        return path;
+    }
+
+    /// Returns an equal path that shares its common ancestors with `other` in memory.
+    public RelativePath sharedWith(RelativePath other) {
+        RelativePath common = commonAncestor(other);
+        return common.append(names().subList(common.depth, depth));
+    }
+
+    /// Returns the longest path with which both this path and `other` start.
+    public RelativePath commonAncestor(RelativePath other) {
+        RelativePath common = other.ancestor(depth);
+        for (RelativePath own = ancestor(other.depth); !own.equals(common); own = own.parent()) {
+            common = common.parent();
+        }
+        return common;
+    }
+
+    /// Returns the path that consists of the first `level` names of this path, or this path if it is shorter.
+    public RelativePath ancestor(int level) {
+        RelativePath at = this;
+        while (at.depth > level) {
+            at = at.parent();
+        }
+        return at;
     }
 
     /// Appends the names of another path.
     public RelativePath resolve(RelativePath below) {
-        return new RelativePath(
-                Stream.concat(names.stream(), below.names.stream()).toList());
+        return append(below.names());
     }
 
     /// Removes the names of `ancestor`, with which this path must start.
@@ -68,7 +112,7 @@ public final class RelativePath implements Comparable<RelativePath> {
         if (!startsWith(ancestor)) {
             throw new IllegalArgumentException(this + " is not in " + ancestor);
         }
-        return new RelativePath(names.subList(ancestor.depth, depth));
+        return new RelativePath(names().subList(ancestor.depth, depth));
     }
 
     public boolean isRoot() {
@@ -81,91 +125,94 @@ public final class RelativePath implements Comparable<RelativePath> {
 
     /// @throws IllegalStateException if this path is the root
     public RelativePath parent() {
-        requireBelowRoot();
-        RelativePath known = parent;
-        if (known == null) {
-            known = new RelativePath(names.subList(0, depth - 1));
-            parent = known;
+        if (parent == null) {
+            throw new IllegalStateException("the root path has no parent");
         }
-        return known;
+        return parent;
     }
 
     /// @throws IllegalStateException if this path is the root
     public Name name() {
-        requireBelowRoot();
-        return names.get(depth - 1);
+        if (name == null) {
+            throw new IllegalStateException("the root path has no name");
+        }
+        return name;
     }
 
     /// Whether this is `ancestor` or a path below it.
     public boolean startsWith(RelativePath ancestor) {
-        boolean isSame = depth >= ancestor.depth;
-        for (int i = ancestor.depth - 1; isSame && i >= 0; i--) {
-            isSame = names.get(i).equals(ancestor.names.get(i));
-        }
-        return isSame;
+        return ancestor(ancestor.depth).equals(ancestor);
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // a shared ancestor ends the comparison early
     public boolean equals(@Nullable Object other) {
-        return this == other || (other instanceof RelativePath that && depth == that.depth && startsWith(that));
+        if (!(other instanceof RelativePath that) || hash != that.hash || depth != that.depth) {
+            return false;
+        }
+        for (RelativePath one = this, two = that; one != two && !one.isRoot(); one = one.parent(), two = two.parent()) {
+            if (!one.name().equals(two.name())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override
     public int hashCode() {
-        if (hash == 0) {
-            int computed = 1;
-            for (int i = 0; i < depth; i++) {
-                computed = 31 * computed + names.get(i).hashCode();
-            }
-            hash = computed;
-        }
         return hash;
     }
 
     /// Returns the names joined by `/`, or no bytes for the root.
     public Bytes toBytes() {
-        int size = Math.max(0, names.size() - 1);
-        for (Name name : names) {
-            size += name.bytes().size();
-        }
-        byte[] joined = new byte[size];
-        int at = 0;
-        for (Name name : names) {
-            if (at > 0) {
-                joined[at++] = '/';
+        int end = nameBytes() + Math.max(0, depth - 1);
+        byte[] joined = new byte[end];
+        for (RelativePath at = this; !at.isRoot(); at = at.parent()) {
+            byte[] last = at.name().bytes().unsafeArray();
+            end -= last.length;
+            System.arraycopy(last, 0, joined, end, last.length);
+            if (end > 0) {
+                joined[--end] = '/';
             }
-            System.arraycopy(
-                    name.bytes().unsafeArray(), 0, joined, at, name.bytes().size());
-            at += name.bytes().size();
         }
         return Bytes.wrap(joined);
     }
 
-    /// Estimates the heap bytes that this path occupies in a response, both as a list of names and as text.
-    public int weight() {
-        int weight = 0;
-        for (Name name : names) {
-            weight += 64 + 4 * name.bytes().size();
+    private int nameBytes() {
+        int sum = 0;
+        for (RelativePath at = this; !at.isRoot(); at = at.parent()) {
+            sum += at.name().bytes().size();
         }
-        return weight;
+        return sum;
     }
 
-    private void requireBelowRoot() {
-        if (isRoot()) {
-            throw new IllegalStateException("the root path has no parent and no name");
-        }
+    /// Estimates the heap bytes of this path, including its ancestors.
+    public int heapBytes() {
+        return heapBytes;
+    }
+
+    /// Estimates the heap bytes of this path without its ancestors. Use this if the parent is in memory anyway, as
+    /// the path of a watched directory is.
+    public int ownHeapBytes() {
+        return parent == null ? 0 : heapBytes - parent.heapBytes;
+    }
+
+    /// Estimates the heap bytes that this path occupies in a response, both as a list of names and as text.
+    public int weight() {
+        return 64 * depth + 4 * nameBytes();
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // a shared ancestor ends the comparison early
     public int compareTo(RelativePath other) {
-        int common = Math.min(depth(), other.depth());
-        for (int i = 0; i < common; i++) {
-            int order = names.get(i).compareTo(other.names.get(i));
-            if (order != 0) {
-                return order;
-            }
+        int order = Integer.compare(depth, other.depth);
+        for (RelativePath one = ancestor(other.depth), two = other.ancestor(depth);
+                one != two && !one.isRoot();
+                one = one.parent(), two = two.parent()) {
+            int outer = one.name().compareTo(two.name());
+            order = outer == 0 ? order : outer;
         }
-        return Integer.compare(depth(), other.depth());
+        return order;
     }
 
     /// Returns the path as printable text, in the form that [Escaped] describes.

@@ -258,9 +258,10 @@ public final class IgnoreRules implements IgnoredPaths {
         }
         StringBuilder way = new StringBuilder();
         Rule ignoring = null;
+        List<Name> names = path.names();
         for (int depth = 0; depth < path.depth() && ignoring == null; depth++) {
-            Rule rule = matching(
-                    way.append(ConflictMark.wanted(path.names().get(depth))).toString(), true);
+            Rule rule =
+                    matching(way.append(ConflictMark.wanted(names.get(depth))).toString(), true);
             ignoring = rule != null && rule.ignores() ? rule : null;
             way.append('/');
         }

@@ -30,8 +30,7 @@ final class ErasedPaths implements ErasableCopies.Choice {
     @Override
     public boolean covers(RelativePath origin, long writtenNanos) {
         return IntStream.rangeClosed(0, origin.depth())
-                .mapToObj(
-                        depth -> Erasure.digest(new RelativePath(origin.names().subList(0, depth))))
+                .mapToObj(depth -> Erasure.digest(origin.ancestor(depth)))
                 .anyMatch(path ->
                         TimeUnit.NANOSECONDS.toMillis(writtenNanos) <= untilMillis.getOrDefault(path, Long.MIN_VALUE));
     }

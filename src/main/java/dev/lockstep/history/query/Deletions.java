@@ -187,7 +187,7 @@ public final class Deletions {
 
     private Cause cause(RelativePath path, NodeId node) {
         for (int depth = Math.max(1, directory.depth()); depth < path.depth(); depth++) {
-            RelativePath above = new RelativePath(path.names().subList(0, depth));
+            RelativePath above = path.ancestor(depth);
             if (!existing.computeIfAbsent(above, this::exists)) {
                 return new Cause(above, true, node);
             }

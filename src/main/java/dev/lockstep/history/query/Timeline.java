@@ -55,13 +55,7 @@ public record Timeline(List<Bucket> parts, List<Deletion> deletions) {
         }
 
         private Run with(JournalLine line) {
-            RelativePath other = directory(line);
-            int depth = 0;
-            while (depth < Math.min(deletion.path().depth(), other.depth())
-                    && deletion.path().names().get(depth).equals(other.names().get(depth))) {
-                depth++;
-            }
-            RelativePath common = new RelativePath(other.names().subList(0, depth));
+            RelativePath common = deletion.path().commonAncestor(directory(line));
             return new Run(
                     new Deletion(
                             deletion.index(), deletion.at(), deletion.node(), common, deletion.files() + files(line)),

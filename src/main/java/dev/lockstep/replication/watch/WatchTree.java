@@ -2,11 +2,14 @@ package dev.lockstep.replication.watch;
 
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +23,10 @@ final class WatchTree {
         private final int watch;
         private @Nullable Watched parent;
         private @Nullable Name name;
-        private final Map<Name, Watched> children = new HashMap<>();
+        /// Most directories have no subdirectory, so the map is created for the first child.
+        private Map<Name, Watched> children = Map.of();
+        /// The path that all events of this directory share. It is outdated after an ancestor was renamed.
+        private @Nullable RelativePath path;
 
         private Watched(int watch) {
             this.watch = watch;
@@ -55,15 +61,27 @@ final class WatchTree {
         if (watch == lastWatch && lastPath != null) {
             return lastPath;
         }
-        List<Name> names = new ArrayList<>();
+        Deque<Watched> way = new ArrayDeque<>();
         Watched node = byWatch.get(watch);
         while (node != null && node.name != null) {
-            names.add(node.name);
+            way.push(node);
             node = node.parent;
         }
         lastWatch = watch;
-        lastPath = node == root ? new RelativePath(names.reversed()) : null;
+        lastPath = node == root ? sharedPath(way) : null;
         return lastPath;
+    }
+
+    /// @param way a directory and its ancestors, outermost first
+    private static RelativePath sharedPath(Deque<Watched> way) {
+        RelativePath path = RelativePath.ROOT;
+        for (Watched node : way) {
+            if (node.path == null || !node.path.parent().equals(path)) {
+                node.path = path.child(Objects.requireNonNull(node.name));
+            }
+            path = node.path;
+        }
+        return path;
     }
 
     /// Records that the directory at `path` has this watch descriptor. The caller must record its subdirectories
@@ -89,6 +107,7 @@ final class WatchTree {
         leave(path);
         Watched parent = find(path.parent());
         if (parent != null) {
+            parent.children = parent.children.isEmpty() ? new HashMap<>(2) : parent.children;
             parent.children.put(path.name(), node);
             node.parent = parent;
             node.name = path.name();
@@ -112,6 +131,7 @@ final class WatchTree {
         }
         node.parent = null;
         node.name = null;
+        node.path = null;
         adrift.add(node);
     }
 

@@ -107,7 +107,7 @@ public final class FolderAccess implements AutoCloseable {
         RelativePath above = RelativePath.ROOT;
         Stamp directory = machine.stat(above);
         for (int depth = 1; directory != null && depth < whole.depth(); depth++) {
-            RelativePath next = new RelativePath(whole.names().subList(0, depth));
+            RelativePath next = whole.ancestor(depth);
             directory = machine.statWithLists(next);
             if (directory != null && !users.may(user, LocalUsers.SEARCH, directory)) {
                 return refused(next, directory);
