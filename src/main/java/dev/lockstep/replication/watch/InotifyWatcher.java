@@ -53,6 +53,11 @@ public final class InotifyWatcher implements FolderWatch {
     private static final long PAIRING_NANOS = 4_000_000;
     private static final long RETRY_NANOS = 60_000_000_000L;
     private static final int CLOSE_MILLIS_MAX = 2_000;
+    /// Each attempt to add missing watches causes a full scan. In a large folder, the pause after an attempt is
+    /// therefore this multiple of its duration, up to the longest interval of periodic scans.
+    private static final int RETRY_PAUSE = 200;
+
+    private static final long RETRY_NANOS_MAX = 10 * RETRY_NANOS;
     private static final Logger log = LoggerFactory.getLogger(InotifyWatcher.class);
 
     private final NativeFolderRoot root;
@@ -302,9 +307,12 @@ public final class InotifyWatcher implements FolderWatch {
 
     private void retryIfDegraded() {
         if (degraded != null && System.nanoTime() - retryAtNanos > 0) {
+            long begunNanos = System.nanoTime();
             degraded = null;
             watchBelow(RelativePath.ROOT);
             sink.accept(new Hint.Unwatched());
+            long nowNanos = System.nanoTime();
+            retryAtNanos = nowNanos + Math.clamp(RETRY_PAUSE * (nowNanos - begunNanos), RETRY_NANOS, RETRY_NANOS_MAX);
         }
     }
 
