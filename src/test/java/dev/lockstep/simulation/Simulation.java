@@ -134,7 +134,7 @@ final class Simulation {
                 wholeTreeFilesMin(),
                 rescanEvery,
                 isSmall ? small : usual.windowMax(),
-                isSmall && setting.seed() % 4 == 1 ? small : usual.changesMax());
+                isSmall && setting.seed() % 4 == 1 ? small << 12 : usual.changesBytesMax());
     }
 
     boolean hasTwoSites() {

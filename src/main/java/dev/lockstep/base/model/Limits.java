@@ -42,7 +42,7 @@ public final class Limits {
     public static final int LOG_BUFFER_BYTES_MAX = 2 << 20;
     /// The maximum total size of the log entries that are waiting to be written to disk or confirmed by a
     /// majority.
-    public static final int LOG_QUEUE_BYTES_MAX = 8 << 20;
+    public static final int LOG_QUEUE_BYTES_MAX = HeapBudget.LOG_QUEUE.bytes();
 
     /// The maximum size of a request or a response in a call between nodes.
     public static final int CALL_BYTES_MAX = 4 << 20;

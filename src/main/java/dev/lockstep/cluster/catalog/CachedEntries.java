@@ -1,6 +1,7 @@
 package dev.lockstep.cluster.catalog;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 import dev.lockstep.disk.index.LruCache;
@@ -14,7 +15,8 @@ final class CachedEntries implements OrderedStore.Records {
 
     CachedEntries(OrderedStore.Records records) {
         this.records = records;
-        this.entries = new LruCache<>(records::get);
+        this.entries =
+                new LruCache<>(records::get, HeapBudget.CATALOG_CACHE.bytes(), Bytes::heapBytes, Bytes::heapBytes);
     }
 
     @Override

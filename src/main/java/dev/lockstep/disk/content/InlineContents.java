@@ -2,6 +2,7 @@ package dev.lockstep.disk.content;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.disk.index.Inode;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// arrived since the last periodic sync of the file system. Until the next sync, the Raft log may have the only
 /// durable copy of these contents. Thread-safe.
 public final class InlineContents {
-    private static final long BYTES_MAX = 12L << 20;
+    private static final long BYTES_MAX = HeapBudget.INCOMING_CONTENTS.bytes();
     /// The estimated memory overhead of each cached file content, in bytes.
     private static final int BYTES_EACH = 256;
 

@@ -4,15 +4,17 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /// Converts the keys or values of a [SpillingMap] to bytes and back. Encoded keys, compared as unsigned bytes,
 /// must sort in the natural order of the keys.
 public record Codec<T>(BiConsumer<ByteBuffer, T> writer, Function<ByteBuffer, T> reader) {
-    /// The maximum size of one encoded key or value.
+    /// The maximum size of one encoded key. Values may be larger.
     public static final int BYTES_MAX = 16 << 10;
 
     public static final Codec<EntryId> ENTRY =
@@ -40,6 +42,15 @@ public record Codec<T>(BiConsumer<ByteBuffer, T> writer, Function<ByteBuffer, T>
                 long birthNanos = getSigned(in);
                 return new Inode(getSigned(in), number, birthNanos, getSigned(in));
             });
+
+    /// Returns a codec for a path that is the last part of a value. Each decoded path shares its ancestors with the
+    /// previous one.
+    public static Codec<RelativePath> paths() {
+        AtomicReference<RelativePath> previous = new AtomicReference<>(RelativePath.ROOT);
+        return new Codec<>(
+                (out, path) -> out.put(path.toBytes().unsafeArray()),
+                in -> previous.updateAndGet(RelativePath.of(Bytes.copyOf(in))::sharedWith));
+    }
 
     /// Writes numbers with the sign bit flipped, so that negative numbers sort first.
     public static void putSigned(ByteBuffer out, long... numbers) {

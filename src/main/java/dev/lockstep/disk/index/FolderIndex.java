@@ -4,6 +4,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.OperationId;
@@ -55,15 +56,25 @@ public final class FolderIndex implements AutoCloseable {
     private static final int READ_BATCH = 1024;
     private static final int PENDING_MAX = 512;
     private static final int MOVED_AT_ONCE = 4096;
+    /// The three caches divide their share of the heap in sixteenths.
+    private static final int CACHE_PART_BYTES = HeapBudget.INDEX_CACHE.bytes() / 16;
 
     private final IndexStore store;
     private @Nullable Workspace workspace;
-    private final LruCache<Inode, IndexRecord> records = new LruCache<>(this::readRecord);
-    private final LruCache<DiskName, Inode> diskNames = new LruCache<>(diskName -> readInode(diskNameKey(diskName)));
-    private final LruCache<EntryId, Inode> mains = new LruCache<>(id -> readInode(key(BY_ENTRY, id.value())));
+    private final LruCache<Inode, IndexRecord> records =
+            new LruCache<>(this::readRecord, 10 * CACHE_PART_BYTES, _ -> Inode.HEAP_BYTES, IndexRecord::heapBytes);
+    private final LruCache<DiskName, Inode> diskNames = new LruCache<>(
+            diskName -> readInode(diskNameKey(diskName)),
+            4 * CACHE_PART_BYTES,
+            diskName -> 2 * Inode.HEAP_BYTES + diskName.name().heapBytes(),
+            _ -> Inode.HEAP_BYTES);
+    private final LruCache<EntryId, Inode> mains = new LruCache<>(
+            id -> readInode(key(BY_ENTRY, id.value())),
+            2 * CACHE_PART_BYTES,
+            _ -> 3 * Long.BYTES,
+            _ -> Inode.HEAP_BYTES);
     private final List<Write> pending = new ArrayList<>();
 
-    private int readSinceWrite;
     private final ByteBuffer encoding = ByteBuffer.allocate(RecordBytes.BYTES_MAX);
     private long entries;
     private long fileBytes;
@@ -192,22 +203,13 @@ public final class FolderIndex implements AutoCloseable {
     }
 
     private @Nullable IndexRecord readRecord(Inode inode) {
-        byte[] value = read(key(BY_INODE, inode));
+        byte[] value = store.get(key(BY_INODE, inode));
         return value == null ? null : RecordBytes.decode(value);
     }
 
     private @Nullable Inode readInode(byte[] key) {
-        byte[] value = read(key);
+        byte[] value = store.get(key);
         return value == null ? null : inode(value, 0);
-    }
-
-    /// Reads a value from the database. After many reads, this method first flushes the buffered writes. Until
-    /// they are flushed, those values can only be read from the cache, and each read may evict one of them.
-    private byte @Nullable [] read(byte[] key) {
-        if (++readSinceWrite > LruCache.KEPT_MAX - 2 * PENDING_MAX) {
-            write();
-        }
-        return store.get(key);
     }
 
     /// Like [#main], for many entries in one call. Entries without a record are omitted. Does not fill the
@@ -488,7 +490,9 @@ public final class FolderIndex implements AutoCloseable {
             store.write(List.copyOf(pending));
             pending.clear();
         }
-        readSinceWrite = 0;
+        records.written();
+        diskNames.written();
+        mains.written();
         writes++;
     }
 

@@ -146,4 +146,16 @@ public record IndexRecord(
     public int hashCode() {
         return 31 * inode.hashCode() + diskName.hashCode();
     }
+
+    /// Estimates the heap bytes of this record.
+    int heapBytes() {
+        return 416 + variableHeapBytes(diskName, content, attributes);
+    }
+
+    /// Estimates the heap bytes of those parts of a file's description whose size varies.
+    public static int variableHeapBytes(DiskName diskName, Content content, Attributes attributes) {
+        return diskName.name().heapBytes()
+                + (content instanceof Content.Symlink link ? link.target().size() : 0)
+                + 2 * attributes.extended().encoded().size();
+    }
 }

@@ -20,6 +20,7 @@ public record Inode(long device, long number, long birthNanos, long name) implem
     public static final Inode ASIDE = new Inode(0, 0, 0, 1);
 
     static final int BYTES = 4 * Long.BYTES;
+    static final int HEAP_BYTES = 16 + BYTES;
     private static final long PRIME = 0x100000001b3L;
 
     public static Inode of(Stamp stamp, DiskName diskName) {

@@ -1,14 +1,16 @@
 package dev.lockstep.disk.index;
 
+import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
+import java.util.function.ToIntBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A sorted map with bounded heap usage. A small map is kept entirely on the heap. A large map spills to the
@@ -20,8 +22,9 @@ public final class SpillingMap<K extends Comparable<K>, V> {
     private final Codec<K> keys;
     private final Codec<V> values;
     private final int memoryMax;
-    /// The buffered writes that are not in the database yet. An empty value represents a removal.
-    private final NavigableMap<K, Optional<V>> memory = new TreeMap<>();
+    private final ToIntBiFunction<K, V> weigher;
+    /// The buffered writes that are not in the database yet.
+    private final NavigableMap<K, Buffered<V>> memory = new TreeMap<>();
     /// The range of database keys that this map uses, or null while the whole map is on the heap.
     private @Nullable Range range;
     /// A lower bound of all keys. Iteration starts at this key, because the database would otherwise have to skip
@@ -29,11 +32,16 @@ public final class SpillingMap<K extends Comparable<K>, V> {
     private @Nullable K floor;
 
     private long size;
+    /// The total weight of the elements in `memory`.
+    private long weight;
+
+    /// @param value null for a removal
+    private record Buffered<V>(@Nullable V value, int weight) {}
 
     /// The range of database keys that belongs to one map.
     private static final class Range {
         private final byte[] prefix;
-        private final ByteBuffer buffer = ByteBuffer.allocate(Codec.BYTES_MAX);
+        private ByteBuffer buffer = ByteBuffer.allocate(Codec.BYTES_MAX);
 
         private Range(byte[] prefix) {
             this.prefix = prefix;
@@ -45,13 +53,27 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         }
 
         private <T> byte[] value(Codec<T> codec, T value) {
-            codec.writer().accept(buffer.clear(), value);
-            return RecordBytes.written(buffer);
+            while (true) {
+                try {
+                    codec.writer().accept(buffer.clear(), value);
+                    return RecordBytes.written(buffer);
+                } catch (BufferOverflowException tooSmall) {
+                    buffer = ByteBuffer.allocate(2 * buffer.capacity());
+                }
+            }
         }
     }
 
     /// @param ranges supplies a key prefix that no other map uses
-    SpillingMap(IndexStore store, Supplier<byte[]> ranges, Codec<K> keys, Codec<V> values, int memoryMax) {
+    /// @param memoryMax the total weight of the elements that the map keeps on the heap
+    SpillingMap(
+            IndexStore store,
+            Supplier<byte[]> ranges,
+            Codec<K> keys,
+            Codec<V> values,
+            int memoryMax,
+            ToIntBiFunction<K, V> weigher) {
+        this.weigher = weigher;
         this.store = store;
         this.ranges = ranges;
         this.keys = keys;
@@ -68,9 +90,9 @@ public final class SpillingMap<K extends Comparable<K>, V> {
     }
 
     public synchronized @Nullable V get(K key) {
-        Optional<V> buffered = memory.get(key);
+        Buffered<V> buffered = memory.get(key);
         if (buffered != null || range == null) {
-            return buffered == null ? null : buffered.orElse(null);
+            return buffered == null ? null : buffered.value();
         }
         byte[] stored = store.get(range.key(keys, key));
         return stored == null ? null : values.reader().apply(ByteBuffer.wrap(stored));
@@ -81,7 +103,7 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         V before = get(key);
         size += before == null ? 1 : 0;
         floor = floor == null || key.compareTo(floor) < 0 ? key : floor;
-        buffer(key, Optional.of(value));
+        buffer(key, new Buffered<>(value, weigher.applyAsInt(key, value)));
         return before;
     }
 
@@ -89,7 +111,7 @@ public final class SpillingMap<K extends Comparable<K>, V> {
     public synchronized void merge(K key, V value, BinaryOperator<V> combine) {
         V before = put(key, value);
         if (before != null) {
-            buffer(key, Optional.of(combine.apply(before, value)));
+            put(key, combine.apply(before, value));
         }
     }
 
@@ -102,9 +124,9 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         if (--size == 0) {
             clear();
         } else if (range == null) {
-            memory.remove(key);
+            weight -= Objects.requireNonNull(memory.remove(key)).weight();
         } else {
-            buffer(key, Optional.empty());
+            buffer(key, new Buffered<>(null, weigher.applyAsInt(key, before)));
         }
         return before;
     }
@@ -116,6 +138,7 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         range = null;
         floor = null;
         memory.clear();
+        weight = 0;
         size = 0;
     }
 
@@ -133,8 +156,8 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         if (range == null) {
             memory.tailMap(from, isFromStart).entrySet().stream()
                     .limit(limit)
-                    .forEach(one ->
-                            page.add(Map.entry(one.getKey(), one.getValue().orElseThrow())));
+                    .forEach(one -> page.add(Map.entry(
+                            one.getKey(), Objects.requireNonNull(one.getValue().value()))));
         } else {
             flush(range);
             byte[] first = range.key(keys, from);
@@ -158,9 +181,10 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         return new Cursor<>((last, limit) -> after(last == null ? start : last.getKey(), limit));
     }
 
-    private void buffer(K key, Optional<V> value) {
-        memory.put(key, value);
-        if (memory.size() > memoryMax) {
+    private void buffer(K key, Buffered<V> write) {
+        Buffered<V> before = memory.put(key, write);
+        weight += write.weight() - (before == null ? 0 : before.weight());
+        if (weight > memoryMax) {
             range = range == null ? new Range(ranges.get()) : range;
             flush(range);
         }
@@ -168,11 +192,14 @@ public final class SpillingMap<K extends Comparable<K>, V> {
 
     private void flush(Range to) {
         List<IndexStore.Write> writes = new ArrayList<>(memory.size());
-        memory.forEach((key, value) -> writes.add(
-                new IndexStore.Write(to.key(keys, key), value.isEmpty() ? null : to.value(values, value.get()))));
+        memory.forEach((key, write) -> {
+            V value = write.value();
+            writes.add(new IndexStore.Write(to.key(keys, key), value == null ? null : to.value(values, value)));
+        });
         if (!writes.isEmpty()) {
             store.write(writes);
         }
         memory.clear();
+        weight = 0;
     }
 }

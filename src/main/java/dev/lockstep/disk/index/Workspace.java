@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToIntBiFunction;
+import java.util.function.ToIntFunction;
 
 /// On-disk storage for temporary collections, which may have one element for every file in the folder. The
 /// elements are kept in the database of the folder index, and are discarded when the node restarts. Thread-safe.
@@ -33,7 +35,20 @@ public final class Workspace {
 
     /// @param memoryMax the number of elements that the map keeps on the heap
     public <K extends Comparable<K>, V> SpillingMap<K, V> map(Codec<K> keys, Codec<V> values, int memoryMax) {
-        return new SpillingMap<>(store, this::nextRange, keys, values, memoryMax);
+        return map(keys, values, memoryMax, (_, _) -> 1);
+    }
+
+    /// Creates a map for elements whose size varies.
+    ///
+    /// @param heapBytes estimates the size of one element
+    public <K extends Comparable<K>, V> SpillingMap<K, V> map(
+            Codec<K> keys, Codec<V> values, int heapBytesMax, ToIntBiFunction<K, V> heapBytes) {
+        return new SpillingMap<>(store, this::nextRange, keys, values, heapBytesMax, heapBytes);
+    }
+
+    /// Creates a set for elements whose size varies.
+    public <K extends Comparable<K>> SpillingSet<K> set(Codec<K> keys, int heapBytesMax, ToIntFunction<K> heapBytes) {
+        return new SpillingSet<>(map(keys, PRESENT, heapBytesMax, (key, _) -> heapBytes.applyAsInt(key)));
     }
 
     /// @param memoryMax the number of elements that the set keeps on the heap

@@ -66,6 +66,9 @@ public enum HoldReason {
     /// The node is so far behind that only a part of its pending commits is in memory. The change may depend on
     /// earlier commits outside that part, and waits until those commits are written to the folder.
     BACKLOG(Effect.DELAYS, "waits until earlier changes are written to the folder"),
+    /// One reconciliation plan writes only a limited number of files, so that the control loop stays responsive. The
+    /// change waits for the next plan, which follows immediately.
+    NEXT_PLAN(Effect.DELAYS, "is about to be written to the folder"),
     /// Writing the committed change would overwrite a local change to the same file, or to another file with the
     /// same name. The committed change waits until the local change is committed, possibly as a conflict copy.
     LOCAL_CHANGE(Effect.BLOCKS, "was also changed on this server, and that change has to be committed first"),

@@ -1,6 +1,7 @@
 package dev.lockstep.replication.order;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.SavedText;
@@ -29,7 +30,10 @@ public final class OrderedDirectories<D> {
     /// The name of the file in the root of the folder that lists ordered directories.
     public static final Name FILE = Name.of(".lockstepordered");
 
-    private static final int CACHED_MAX = 8192;
+    /// The scan and the catalog each have an instance. The third part caches the paths in the catalog.
+    private static final int CACHED_BYTES_MAX = HeapBudget.DIRECTORY_CACHES.bytes() / 3;
+
+    private static final int KNOWN_BYTES = 128;
     private static final Name GIT = Name.of(".git");
     private static final List<Name> REGISTRY =
             RelativePath.of("docker/registry/v2").names();
@@ -56,6 +60,7 @@ public final class OrderedDirectories<D> {
     private final Supplier<Listed> list;
     private final Map<RelativePath, Known<D>> known = new HashMap<>();
     private @Nullable Listed lastList;
+    private int cachedBytes;
 
     /// The tree of files to query: either the catalog or the observed folder.
     public interface Names<D> {
@@ -131,6 +136,7 @@ public final class OrderedDirectories<D> {
     /// Clears the cache. Call this whenever the tree may have changed.
     public void forget() {
         known.clear();
+        cachedBytes = 0;
     }
 
     /// Returns the outermost ordered directory above the path, or empty if there is none.
@@ -138,7 +144,7 @@ public final class OrderedDirectories<D> {
     /// @param path must not be the root
     public Optional<RelativePath> above(RelativePath path) {
         Listed now = list.get();
-        if (!now.equals(lastList) || known.size() > CACHED_MAX) {
+        if (!now.equals(lastList) || cachedBytes > CACHED_BYTES_MAX) {
             lastList = now;
             forget();
         }
@@ -157,6 +163,7 @@ public final class OrderedDirectories<D> {
         for (RelativePath directory : unknown) {
             above = above != null && above.ordered().isPresent() ? above : classify(directory, above, now);
             known.put(directory, above);
+            cachedBytes += KNOWN_BYTES + directory.ownHeapBytes();
         }
         return above == null ? Optional.empty() : above.ordered();
     }

@@ -32,10 +32,29 @@ public interface Disk {
     /// while saved files are still waiting to be read.
     boolean areRenamesKnown();
 
-    /// Returns whether so many changes are waiting for the end of the scan that they do not fit into memory.
-    ///
-    /// If so, the reconciler stops waiting for the scan, except for changes that a deletion depends on. This
-    /// loses no data, but has two side effects. A file that was renamed and replaced may be proposed as an edit
-    /// and a new file. Also, a symlink may be proposed ahead of files that have not been scanned yet.
-    boolean isOverfull();
+    Pressure pressure();
+
+    /// Returns whether renames, and the deletions that other changes wait for, are decided now although files are
+    /// still unread. This is safe because the unread files are all new or were changed in place.
+    default boolean areNamesDue() {
+        return pressure() != Pressure.NONE && areRenamesKnown() && !isComplete();
+    }
+
+    default boolean isOverfull() {
+        return pressure().compareTo(Pressure.OVERFULL) >= 0;
+    }
+
+    /// How far the reconciler stops waiting for the scan, because the scan is waiting for memory. No level loses data.
+    enum Pressure {
+        NONE,
+        /// No more files can be read. Changes wait only for the directory walk, see [#areNamesDue].
+        FULL,
+        /// The directory walk cannot continue either, so independent renames and replaced files stop waiting
+        /// for it. A file that was renamed and replaced may be proposed as an edit and a new file, and a change
+        /// may overtake files that the walk has not found yet.
+        OVERFULL,
+        /// The memory is full of renames that depend on each other. A file that was renamed to the previous name of
+        /// another file is proposed as an edit of that file.
+        DEADLOCKED
+    }
 }

@@ -127,7 +127,7 @@ final class ProposalSteps {
     /// @param isPartial whether more files are missing than the plan has compared
     /// @param held the files whose rename or deletion has to wait; see [Reconciler.Scope]
     List<Step> steps(boolean isPartial, Set<Inode> held) {
-        leaveOut(held, isPartial);
+        leaveOut(held, isPartial || trees.disk().areNamesDue());
         deleted.removeIf(this::isInReplacedDirectory);
         moved.keySet().forEach(id -> left.addAll(trees.above(from(id))));
         List<Step> independent = independentMoves();

@@ -72,6 +72,8 @@ public final class Reconciler {
 
     /// How many files have been added to `dirty` so far because their directory has disappeared from disk.
     private int below;
+    /// The missing files that count as deleted although the scan is not complete, see [Scope#due].
+    private final Set<Inode> due = new HashSet<>();
 
     private Reconciler(Trees trees, Arrivals arrivals, Predicate<EntryId> open) {
         this.trees = trees;
@@ -110,19 +112,34 @@ public final class Reconciler {
             boolean isAwaiting,
             boolean isPartial,
             Set<EntryId> awaitingLater,
-            Map<EntryId, Optional<Entry>> entries) {}
+            Map<EntryId, Optional<Entry>> entries) {
+        /// Returns this plan without the steps that change the folder.
+        public Plan withoutWrites() {
+            List<Step> others = steps.stream()
+                    .filter(step ->
+                            step instanceof Step.Rebase || step instanceof Step.Forget || step instanceof Step.Propose)
+                    .toList();
+            return new Plan(others, left, isAwaiting, isPartial, awaitingLater, entries);
+        }
+    }
 
     /// Defines which of the changed entries and files one reconciliation plan compares, and summarizes the
     /// changes that are left for later plans.
     ///
     /// @param dirty the entries and files to compare
     /// @param held the files whose rename or deletion has to wait; changes that need their names have to wait too
+    /// @param due the missing files whose deletion cannot wait for the end of the scan, see [Disk#areNamesDue]
     /// @param lacking the entries that may not be in the folder yet
     /// @param isMoreLacking whether the folder also lacks entries that `lacking` does not list; if so, every
     ///     symlink to a path in the folder waits
     /// @param isPartial whether more files are missing from the disk than `dirty` contains
     public record Scope(
-            DirtySet dirty, Set<Inode> held, Set<EntryId> lacking, boolean isMoreLacking, boolean isPartial) {}
+            DirtySet dirty,
+            Set<Inode> held,
+            Set<Inode> due,
+            Set<EntryId> lacking,
+            boolean isMoreLacking,
+            boolean isPartial) {}
 
     /// The inputs of a reconciliation that describe this node's folder.
     ///
@@ -150,6 +167,8 @@ public final class Reconciler {
                 catalog, known, folder.index(), folder.disk(), folder.undecided(), folder.generated(), new HashMap<>());
         Reconciler reconciler =
                 new Reconciler(trees, new Arrivals(trees, scope, folder.open(), folder.path()), folder.open());
+        reconciler.due.addAll(scope.due());
+        scope.due().forEach(reconciler::add);
         dirty.entries().forEach(reconciler::add);
         dirty.files().forEach(reconciler::add);
         boolean isPartial = scope.isPartial() || reconciler.below >= BELOW_MAX;
@@ -243,7 +262,8 @@ public final class Reconciler {
             add(record.id());
             if (record.content().isDirectory()
                     && trees.undecided().isEmpty()
-                    && trees.disk().item(file) == null) {
+                    && trees.disk().item(file) == null
+                    && (trees.disk().isComplete() || due.contains(file))) {
                 // Files that were moved out of the directory are skipped, because the scan has already reported
                 // them as changed.
                 List<Inode> gone = new ArrayList<>();
@@ -254,6 +274,9 @@ public final class Reconciler {
                     return below + gone.size() < BELOW_MAX;
                 });
                 below += gone.size();
+                if (due.contains(file)) {
+                    due.addAll(gone);
+                }
                 gone.forEach(this::add);
             }
         }
@@ -325,7 +348,9 @@ public final class Reconciler {
     /// complete scan shows whether that other file was renamed or overwritten. If the name or an ancestor
     /// directory has a pending proposal, only the outcome of the proposal shows which entries the path refers to.
     private boolean isNameCertain(Item item) {
-        boolean isFree = trees.disk().isComplete() || trees.index().at(item.diskName()) == null;
+        boolean isFree = trees.disk().isComplete()
+                || trees.disk().areNamesDue()
+                || trees.index().at(item.diskName()) == null;
         if (!isFree || !trees.isReachable(item.diskName()) || trees.undecided().contains(item.inode())) {
             return false;
         }
@@ -366,7 +391,7 @@ public final class Reconciler {
     /// The file is skipped while it has a pending proposal, because its index record is about to change. While
     /// the scan is incomplete, a file that seems to be missing may only have been moved to a directory that was
     /// not scanned yet. Proposing its deletion would be wrong, so an incomplete scan compares only the files that
-    /// are still at their indexed path (for the exception, see [#isIndependentMove]).
+    /// are still at their indexed path (for the exceptions, see [Disk.Pressure]).
     private void compare(Inode file) {
         IndexRecord written = trees.index().record(file);
         Item item = trees.disk().item(file);
@@ -377,6 +402,7 @@ public final class Reconciler {
                         .filter(intent -> !intent.diskName().equals(written.diskName()))
                         .isPresent();
         boolean isCertain = trees.disk().isComplete()
+                || (trees.disk().areNamesDue() && (item != null || due.contains(file)))
                 || (item != null
                         && written != null
                         && !isIntended

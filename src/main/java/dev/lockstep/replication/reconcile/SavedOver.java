@@ -6,6 +6,7 @@ import dev.lockstep.base.model.naming.Rotation;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -23,21 +24,36 @@ record SavedOver(Trees trees) {
     /// until the scan has seen all renames, because the old file may only have been moved.
     List<Step> steps(Set<Inode> files) {
         List<Step> replaced = new ArrayList<>();
+        Set<Inode> used = new HashSet<>();
         for (Inode file : trees.disk().areRenamesKnown() || trees.disk().isOverfull() ? files : Set.<Inode>of()) {
             Item item = trees.disk().item(file);
             IndexRecord before = item == null ? null : trees.index().at(item.diskName());
             if (item != null
-                    && isCertain(item)
                     && before != null
-                    && isFileGone(before)
                     && !trees.undecided().contains(file)
                     && !trees.undecided().contains(before.inode())
                     && before.content().isDirectory() == item.content().isDirectory()
-                    && isNewOrSavedOver(before, item)) {
+                    && ((isCertain(item) && isFileGone(before) && isNewOrSavedOver(before, item))
+                            || isInLongChain(before, item))
+                    && isUnused(used, before, item)) {
                 replaced.add(new Step.Rebase(before.on(file), before.inode()));
             }
         }
         return replaced;
+    }
+
+    /// Returns whether the item has taken the name of another file, in a chain of renames that does not fit into
+    /// memory.
+    private boolean isInLongChain(IndexRecord before, Item item) {
+        return trees.disk().pressure() == Disk.Pressure.DEADLOCKED
+                && !item.content().isDirectory()
+                && !before.inode().equals(item.inode());
+    }
+
+    /// Lets each file of a chain take part in only one step of a plan, because a step changes both index records.
+    private boolean isUnused(Set<Inode> used, IndexRecord before, Item item) {
+        return !isInLongChain(before, item)
+                || (!used.contains(item.inode()) && used.add(before.inode()) && used.add(item.inode()));
     }
 
     /// Returns whether the item is a new version of the file `before`, and therefore takes over that file's
@@ -75,6 +91,7 @@ record SavedOver(Trees trees) {
     /// a new file, the scan does not have to be complete, because reading all other files may take a long time.
     private boolean isCertain(Item item) {
         return trees.disk().isComplete()
+                || trees.disk().areNamesDue()
                 || ((item.content() instanceof Content.File || trees.disk().isOverfull())
                         && trees.index().record(item.inode()) == null);
     }

@@ -5,6 +5,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Outcome;
 import dev.lockstep.base.model.Precedence;
 import dev.lockstep.base.model.Problem;
@@ -141,9 +142,13 @@ public final class FolderReplica implements AutoCloseable {
     /// @param rescanEvery the minimum pause between full scans, which find changes that had no event
     /// @param windowMax the maximum number of out-of-sync entries that are kept in memory. Further entries are
     ///     stored on disk, in the folder index
-    /// @param changesMax the scan pauses while more than this many local changes are waiting to be proposed
-    public record Thresholds(int wholeTreeFilesMin, Duration rescanEvery, int windowMax, int changesMax) {
-        public static final Thresholds USUAL = new Thresholds(64, Duration.ofSeconds(60), 8192, 8192);
+    /// @param changesBytesMax the heap for local changes, see [HeapBounds]
+    public record Thresholds(int wholeTreeFilesMin, Duration rescanEvery, int windowMax, int changesBytesMax) {
+        public static final Thresholds USUAL = new Thresholds(
+                64,
+                Duration.ofSeconds(60),
+                HeapBudget.REMOTE_CHANGES.bytes() / Backlog.ENTRY_BYTES,
+                HeapBudget.LOCAL_CHANGES.bytes());
     }
 
     /// The parts of the control loop that detect local changes on disk.
@@ -184,7 +189,8 @@ public final class FolderReplica implements AutoCloseable {
 
         DirtySet dirty = new DirtySet();
         Owners owners = new Owners(clock, stores.catalog()::hasOwnerNumbers, stores.catalog()::extendedAttributes);
-        HeapBounds bounds = new HeapBounds(stores.index().workspace(), thresholds.windowMax(), thresholds.changesMax());
+        HeapBounds bounds =
+                new HeapBounds(stores.index().workspace(), thresholds.windowMax(), thresholds.changesBytesMax());
         ObservedFolder disk = ObservedFolder.of(stores.root(), stores.index(), owners, dirty, bounds);
         Detection detection = detection(disk);
         this.scans = detection.scans();
@@ -262,11 +268,7 @@ public final class FolderReplica implements AutoCloseable {
         FolderScanner scanner = new FolderScanner(disk, small, proof, this::compare);
         CloseOrder closed = new CloseOrder(disk, clock, new EventDrains(hints, watching.drain(), loop));
         LargeReads largeReads = new LargeReads(scanner, background, clock, this::chunking);
-        Scans.Events events = new Scans.Events(
-                hints,
-                this::afterEvents,
-                watching.listed(),
-                (path, sinceNanos) -> times.read.ended(() -> path, sinceNanos));
+        Scans.Events events = new Scans.Events(hints, this::afterEvents, watching.listed(), times.read::ended);
         return new Detection(
                 hints,
                 small,

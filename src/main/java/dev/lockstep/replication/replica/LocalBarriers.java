@@ -60,8 +60,8 @@ final class LocalBarriers implements TurnTaker {
         /// this wait began have all been scanned.
         private @Nullable Set<Inode> differing;
 
-        /// The value of the counter [Steps#replacedDirectories] when the files in `differing` were collected.
-        private long replacedDirectories;
+        /// The result of [#invalidations] when the files in `differing` were collected.
+        private long invalidations;
 
         private Waiting(Subtree subtree, long sequence, CompletableFuture<Void> passed) {
             this.subtree = subtree;
@@ -161,8 +161,8 @@ final class LocalBarriers implements TurnTaker {
         }
         Map<Subtree, Long> oldest = new HashMap<>();
         waiting.removeIf(barrier -> {
-            if (barrier.replacedDirectories != steps.replacedDirectories()) {
-                barrier.replacedDirectories = steps.replacedDirectories();
+            if (barrier.invalidations != invalidations()) {
+                barrier.invalidations = invalidations();
                 barrier.differing = null;
             }
             if (barrier.differing == null
@@ -176,6 +176,12 @@ final class LocalBarriers implements TurnTaker {
             }
             return barrier.differing != null && barrier.differing.isEmpty() && barrier.passed.complete(null);
         });
+    }
+
+    /// Counts the events after which a barrier has to collect its files again. A replaced directory can reveal missing
+    /// files, and a change that was returned to the scan queue looks as if it were committed.
+    private long invalidations() {
+        return steps.replacedDirectories() + scans.memory().putBackCount();
     }
 
     private boolean hasArrived(Arriving one, long handledIndex) {

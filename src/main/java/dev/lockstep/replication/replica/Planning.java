@@ -17,13 +17,15 @@ import dev.lockstep.replication.replica.outbound.ProposalGate;
 import dev.lockstep.replication.replica.recovery.Recovery;
 import dev.lockstep.replication.scan.observed.FolderRules;
 import dev.lockstep.replication.scan.observed.Observation;
-import java.util.Set;
 import java.util.function.LongSupplier;
 
 /// Asks [Reconciler] for a reconciliation plan, which is a list of steps that bring the folder and the catalog
 /// into agreement. [Steps] runs the steps that change the folder, and [ProposalGate] receives the changes to
 /// propose. Only the control loop uses this class.
 final class Planning implements TurnTaker {
+    /// The longest pause between two plans in favor of a directory walk.
+    private static final long WALK_NANOS_MAX = 500_000_000;
+
     private final Catalog catalog;
     private final FolderIndex index;
     private final Observation observation;
@@ -84,7 +86,8 @@ final class Planning implements TurnTaker {
     }
 
     /// Marks the files that a power loss has damaged, so that reconciliation replaces them. Marking has to wait
-    /// until the control loop has received all applied commits and the folder is completely scanned.
+    /// until the control loop has received all applied commits and the folder is completely scanned. If the changed
+    /// files do not fit into memory, they are marked in batches.
     ///
     /// @return whether reconciliation may run now
     private boolean prepareRepair(long nowNanos) {
@@ -94,9 +97,9 @@ final class Planning implements TurnTaker {
         intake.admitAll();
         return catalog.appliedIndex() <= backlog.handledIndex()
                 && backlog.isComplete()
-                && observation.isComplete()
+                && (observation.isComplete() || observation.areNamesDue())
                 && !proposals.isAnyEarlier()
-                && recovery.markDamaged(nowNanos);
+                && recovery.markDamaged(observation.isComplete(), nowNanos);
     }
 
     /// Computes a reconciliation plan and runs its steps.
@@ -114,6 +117,10 @@ final class Planning implements TurnTaker {
         nextNanos = 2 * clock.getAsLong() - begunNanos;
         backlog.planned(plan.left(), steps::isPaused);
         run(plan);
+        if (!observation.areRenamesKnown() && gate.wastedNanos() > 0) {
+            // Leave most of the time to the directory walk that the changes are waiting for.
+            nextNanos = clock.getAsLong() + Math.min(3 * gate.wastedNanos(), WALK_NANOS_MAX);
+        }
         // Skip files with a pending proposal. They are reconciled again when the outcome of the proposal arrives.
         backlog.dirty().files().removeIf(this::isWaiting);
         backlog.planIf(backlog.hasMissed() && !proposals.isFull());
@@ -122,19 +129,24 @@ final class Planning implements TurnTaker {
 
     private Reconciler.Plan plan(Catalog.View view) {
         backlog.prepare(!proposals.isFull());
-        Set<Inode> held = gate.select();
+        ProposalGate.Preselection selected = gate.select();
         Reconciler.Folder here = new Reconciler.Folder(
                 index, observation, proposals.files(), rules.generated(), steps::isOpen, targets.folder());
-        return Reconciler.plan(view, backlog.takeCommitted(), here, backlog.next(held, steps::isPaused));
+        return Reconciler.plan(
+                view, backlog.takeCommitted(), here, backlog.next(selected.held(), selected.due(), steps::isPaused));
     }
 
     private void run(Reconciler.Plan plan) {
         long doneBefore = steps.done();
-        boolean isFollowed = steps.run(plan, backlog.dirty());
+        // The folder must not be changed while it may have damaged files that were not read yet.
+        boolean isFollowed =
+                steps.run(recovery.isDone() || observation.isComplete() ? plan : plan.withoutWrites(), backlog.dirty());
         gate.propose(plan, isFollowed);
         backlog.planIf(isFollowed || (plan.isAwaiting() && steps.done() > doneBefore));
         steps.endPlan();
-        intake.admitAll();
+        if (!steps.isBehind()) {
+            intake.admitAll();
+        }
     }
 
     /// Returns whether the file or its current parent directory has a pending proposal.

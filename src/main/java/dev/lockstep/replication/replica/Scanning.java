@@ -1,43 +1,76 @@
 package dev.lockstep.replication.replica;
 
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.order.HoldReason;
+import dev.lockstep.replication.order.OrderRules;
+import dev.lockstep.replication.order.PendingChange;
+import dev.lockstep.replication.reconcile.Disk.Pressure;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.outbound.OpenProposals;
 import dev.lockstep.replication.replica.outbound.ProposalGate;
+import dev.lockstep.replication.replica.outbound.ProposalRound;
 import dev.lockstep.replication.replica.recovery.FirstTurn;
 import dev.lockstep.replication.replica.recovery.Recovery;
 import dev.lockstep.replication.scan.Hints;
+import dev.lockstep.replication.scan.ScanMemory;
+import dev.lockstep.replication.scan.ScanMemory.Watermark;
 import dev.lockstep.replication.scan.Scans;
+import dev.lockstep.replication.scan.observed.DeletionGuard;
 import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.Subtree;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/// Applies backpressure to the scan: [Scans] may compare only as many paths as the later stages can accept, and
-/// as fit into memory. Only the control loop uses this class.
+/// Applies backpressure to the scan, and resolves the deadlocks that it can cause. Only the control loop uses this
+/// class.
 ///
-/// Pausing the scan does not always reduce the number of changes, because some changes wait for the end of the
-/// scan. If nothing can be proposed, this class sets [Observation#isOverfull], which allows changes to be
-/// proposed before the scan has ended. If that does not help either, this class raises its limit so that the scan
-/// continues.
+/// When the scanned changes fill their memory, [ScanMemory] leaves further files unread. The changes in memory may be
+/// waiting for just those files. The scan is then *stalled*, and these remedies are tried in turn:
+///
+/// 1. Changes that wait for earlier files are returned to the scan queue, so that the earlier files are read first.
+/// 2. Renames and deletions stop waiting for the end of the scan, see [Pressure].
+/// 3. Changes that belong together, but do not fit into memory together, proceed one by one.
+/// 4. The changes are set aside on disk and retried later, so that they do not block the rest of the folder.
+///
+/// A renamed directory cannot be set aside, because it would then count as deleted. If such renames alone fill the
+/// memory and depend on each other, the directory walk finishes regardless, on the reserve of the heap.
 final class Scanning implements TurnTaker {
-    /// The paused scan counts as stalled once reconciliation has run this many times without letting the scan
-    /// continue. One run is not enough, because a run may only prepare the next run. The number is limited
-    /// because commits from other nodes can trigger new runs indefinitely.
+    /// A remedy is judged after at most this many reconciliation plans. One is not enough, because a plan may only
+    /// prepare the next one. The number is limited because commits from other nodes can cause plans indefinitely.
     private static final int PLANS_AWAITED_MAX = 4;
+    /// How long a stall lasts before each of the remedies 3 and 4. Ordinary delays of a change end sooner.
+    private static final long STALL_NANOS = 2 * OrderRules.PATIENCE_NANOS;
+
+    private static final long POLL_NANOS = 100_000_000;
+    /// How long changes stay set aside, unless a halt of replication ends earlier.
+    private static final long RETRY_NANOS = 5_000_000_000L;
+
+    private static final long HALTED_RETRY_NANOS = 600_000_000_000L;
 
     private final Hints hints;
     private final Scans scans;
+    private final ScanMemory memory;
     private final Observation observation;
+    private final DeletionGuard guard;
     private final Backlog backlog;
     private final OpenProposals proposals;
     private final ProposalGate gate;
     private final FirstTurn first;
     private final Recovery recovery;
-    private final int changesMax;
-    /// The scan pauses while more than this number of detected changes are in memory.
-    private int limit;
-    /// The number of reconciliation plans that had been computed when the scan last made progress.
+
+    /// The number of reconciliation plans at the last step, and at the last progress or remedy.
+    private long plansSeen;
+
     private long plansBefore;
+    /// The time of the last step, if the memory was full after it.
+    private OptionalLong fullNanos = OptionalLong.empty();
+
+    private long stalledNanos;
+    private long setAsideNanos;
+    private boolean mustFinishWalk;
 
     Scanning(
             Hints hints,
@@ -49,14 +82,14 @@ final class Scanning implements TurnTaker {
             Recovery recovery) {
         this.hints = hints;
         this.scans = scans;
+        this.memory = scans.memory();
         this.observation = trees.observation();
+        this.guard = trees.disk().guard();
         this.backlog = trees.backlog();
         this.proposals = proposals;
         this.gate = gate;
         this.first = first;
         this.recovery = recovery;
-        this.changesMax = observation.bounds().changesMax();
-        this.limit = changesMax;
     }
 
     Hints hints() {
@@ -65,46 +98,119 @@ final class Scanning implements TurnTaker {
 
     @Override
     public void step(long nowNanos) {
-        adjustLimit();
+        if (memory.isAbove(Watermark.FULL) && !observation.isComplete()) {
+            relieve(nowNanos);
+        } else {
+            relax();
+        }
+        if (untilRetry(nowNanos) == 0) {
+            memory.retryBlocked();
+        }
         backlog.planIf(scans.step(capacity()));
+        plansSeen = backlog.plans();
+
+        fullNanos = memory.isAbove(Watermark.FULL) ? OptionalLong.of(nowNanos) : OptionalLong.empty();
     }
 
     @Override
     public long restNanos(long nowNanos) {
-        return isStalled() ? 0 : scans.restNanos(capacity());
+        long pollNanos = fullNanos.isPresent() && !observation.isComplete() && !isProgressing() ? POLL_NANOS : NEVER;
+        return Math.min(scans.restNanos(capacity()), Math.min(pollNanos, untilRetry(nowNanos)));
     }
 
-    private void adjustLimit() {
-        int changes = observation.items();
-        if (changes <= changesMax) {
-            limit = changesMax;
-            observation.setOverfull(observation.isOverfull() && changes > changesMax / 2);
+    private void relax() {
+        plansBefore = backlog.plans();
+        if (fullNanos.isPresent() || observation.isComplete()) {
+            stalledNanos = 0;
+            mustFinishWalk = false;
         }
-        if (changes <= limit || proposals.pending() > 0) {
-            plansBefore = backlog.plans();
-        } else if (isStalled() && observation.isOverfull()) {
-            limit = changes + changesMax / 4;
-        } else if (isStalled()) {
-            observation.setOverfull(true);
-            backlog.planIf(true);
-            plansBefore = backlog.plans();
+        if (observation.isComplete()) {
+            observation.setPressure(Pressure.NONE);
+        } else if (observation.isOverfull() && !memory.isAbove(Watermark.LOW)) {
+            observation.setPressure(Pressure.FULL);
         }
     }
 
-    /// Returns whether the scan is paused by backpressure, and nothing is in progress that would reduce the
-    /// number of pending changes.
-    private boolean isStalled() {
+    private void relieve(long nowNanos) {
+        if (isProgressing()) {
+            plansBefore = backlog.plans();
+        } else {
+            stalledNanos += Math.min(POLL_NANOS * 2, nowNanos - fullNanos.orElse(nowNanos));
+        }
         boolean isPlanAwaited =
                 recovery.isDone() && backlog.isPlanDue() && backlog.plans() - plansBefore < PLANS_AWAITED_MAX;
-        return observation.items() > limit && first.isCaughtUp() && proposals.pending() == 0 && !isPlanAwaited;
+        if (!isProgressing() && !isPlanAwaited) {
+            resolveStall(nowNanos);
+        }
+        if (backlog.plans() != plansSeen) {
+            backlog.planIf(memory.putBackLater(heldFor(cause -> cause == HoldReason.UNSCANNED)));
+        }
+    }
+
+    private void resolveStall(long nowNanos) {
+        boolean isLong = stalledNanos >= STALL_NANOS;
+        Pressure needed =
+                !isWalkPaused() ? Pressure.FULL : isLong && !isHalted() ? Pressure.DEADLOCKED : Pressure.OVERFULL;
+        if (needed.compareTo(observation.pressure()) > 0) {
+            observation.setPressure(needed);
+        } else if (stalledNanos >= 2 * STALL_NANOS) {
+            setAside(nowNanos);
+        } else if (!isLong || isHalted() || !gate.splitLargestBatch()) {
+            return;
+        }
+        plansBefore = backlog.plans();
+        backlog.planIf(true);
+    }
+
+    /// Sets the halted changes aside, or all held-back changes if none is halted. More halted changes are likely
+    /// to follow, and are set aside without another wait.
+    private void setAside(long nowNanos) {
+        setAsideNanos = nowNanos;
+        boolean isAnyHalted = isHalted() && memory.setAside(heldFor(cause -> cause == HoldReason.HALTED));
+        if (!isAnyHalted) {
+            boolean _ = memory.setAside(heldFor(_ -> true));
+            stalledNanos = 0;
+        }
+        mustFinishWalk |= isWalkPaused();
+    }
+
+    private Stream<PendingChange<Inode>> heldFor(Predicate<HoldReason> cause) {
+        return gate.held()
+                .filter(one -> cause.test(one.hold().cause().reason()))
+                .map(ProposalRound.HeldChange::change);
+    }
+
+    /// Returns whether something is in progress that may let changes leave the memory.
+    private boolean isProgressing() {
+        return proposals.pending() > 0
+                || !first.isCaughtUp()
+                || !backlog.isComplete()
+                || memory.isReading()
+                || recovery.isExamining()
+                || (scans.isSearching() && !isWalkPaused());
+    }
+
+    private boolean isWalkPaused() {
+        return memory.isAbove(Watermark.LIMIT) && !mustFinishWalk && !observation.areRenamesKnown();
+    }
+
+    private boolean isHalted() {
+        return guard.haltReason() != null;
+    }
+
+    private long untilRetry(long nowNanos) {
+        return memory.hasOnlyBlocked()
+                ? Math.max(0, setAsideNanos + (isHalted() ? HALTED_RETRY_NANOS : RETRY_NANOS) - nowNanos)
+                : NEVER;
     }
 
     private Scans.Capacity capacity() {
-        if (proposals.isFull() || observation.items() > limit) {
-            boolean isOverfull = proposals.isOverfull() || observation.items() > limit + changesMax;
-            return isOverfull ? Scans.Capacity.NONE : Scans.Capacity.SCARCE;
+        if (proposals.isOverfull() || isWalkPaused() || (memory.isAbove(Watermark.LIMIT) && proposals.pending() > 0)) {
+            return Scans.Capacity.NONE;
         }
-        return gate.isCrowded() ? Scans.Capacity.CROWDED : Scans.Capacity.PLENTY;
+        return proposals.isFull()
+                ? Scans.Capacity.SCARCE
+                : gate.isCrowded() ? Scans.Capacity.CROWDED : Scans.Capacity.PLENTY;
     }
 
     /// Scans the changed paths in the subtree immediately, without waiting for their debounce delay.

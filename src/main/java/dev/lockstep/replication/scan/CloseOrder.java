@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Records the order in which programs completed their changes (the *change order*). The *position* of a change
@@ -46,6 +47,8 @@ public final class CloseOrder {
     private static final int LISTED_AHEAD_MIN = 64;
 
     private static final int LISTED_AHEAD_MAX = 4096;
+    /// The estimated heap bytes of an element of `renamed`, with the longest possible name.
+    private static final int RENAMED_BYTES = 448;
 
     private final FolderIndex index;
     private final Observation observation;
@@ -53,7 +56,7 @@ public final class CloseOrder {
     private final FolderRoot root;
     private final LongSupplier clock;
     private final EventDrains drains;
-    private final ScanQueue queue = new ScanQueue();
+    private final ScanQueue queue;
     private final DirtyPaths dirty = new DirtyPaths();
     private final Walk walk = new Walk();
     private final Map<RelativePath, ClosedFile> closed = new LinkedHashMap<>();
@@ -80,6 +83,8 @@ public final class CloseOrder {
     /// Flushes of the kernel's inotify queue are numbered. This is the number that [#drainSoon] returned last, or
     /// 0 if that flush has finished.
     private long promisedDrain;
+    /// The estimated heap bytes of the paths in `closed`.
+    private int pathBytes;
 
     /// The position of a rename in the order of all local changes.
     ///
@@ -94,6 +99,7 @@ public final class CloseOrder {
         this.root = folder.root();
         this.clock = clock;
         this.drains = drains;
+        this.queue = new ScanQueue(observation.bounds());
         this.names = new NameEvents(folder, clock, drains);
     }
 
@@ -134,7 +140,14 @@ public final class CloseOrder {
         written(path, sequence);
         Renamed replaced = renamed.remove(path);
         Completion first = replaced == null ? position : replaced.first();
-        Queued file = new Queued(path, first, position, sequence, clock.getAsLong(), cause, cause != Cause.WRITTEN);
+        Queued file = new Queued(
+                path,
+                first,
+                position,
+                sequence,
+                clock.getAsLong(),
+                cause,
+                cause == Cause.WRITTEN ? Queued.Form.FILE : Queued.Form.NAMED_FILE);
         DirtyPaths.DirtyPath hinted = dirty.remove(path);
         if (hinted != null) {
             file = merged(
@@ -194,7 +207,7 @@ public final class CloseOrder {
                 Math.min(file.sequence(), sequence),
                 sinceNanos,
                 cause == Cause.WRITTEN ? cause : file.cause(),
-                file.isNamed());
+                file.form());
     }
 
     /// Records that a file, symlink or directory was renamed to this path from elsewhere in the folder.
@@ -210,7 +223,7 @@ public final class CloseOrder {
             closed(path, sequence, Cause.EVENT);
             return true;
         }
-        if (renamed.size() >= DirtyPaths.PATHS_MAX) {
+        if (renamed.size() >= DirtyPaths.BYTES_MAX / RENAMED_BYTES) {
             renamed.clear();
         }
         Completion position = position(path, sequence);
@@ -269,7 +282,13 @@ public final class CloseOrder {
             listedTimeNanos = Math.max(listedTimeNanos, closing.timeNanos());
             Completion position = closing.foundBy(visit.sequence());
             queue.put(new Queued(
-                    visit.path(), position, position, visit.sequence(), clock.getAsLong(), visit.cause(), false));
+                    visit.path(),
+                    position,
+                    position,
+                    visit.sequence(),
+                    clock.getAsLong(),
+                    visit.cause(),
+                    Queued.Form.FILE));
         }
     }
 
@@ -297,7 +316,7 @@ public final class CloseOrder {
     boolean covers(RelativePath path, long sequence, Cause cause) {
         Queued file = queue.get(path);
         if (file != null && (sequence < file.sequence() || (cause == Cause.WRITTEN && file.cause() != cause))) {
-            queue.put(merged(file, file.first(), sequence, file.sinceNanos(), cause));
+            queue.update(merged(file, file.first(), sequence, file.sinceNanos(), cause));
         }
         return file != null;
     }
@@ -368,6 +387,11 @@ public final class CloseOrder {
         return closed.containsKey(path) && names.orderedAbove(path).isPresent();
     }
 
+    /// Returns whether an earlier version of the file has been read and is not committed yet.
+    boolean isTracked(RelativePath path) {
+        return closed.containsKey(path);
+    }
+
     boolean isAnyHurried() {
         return !hurried.isEmpty();
     }
@@ -386,7 +410,7 @@ public final class CloseOrder {
     ///     returned only if it was closed before one of the scanned files, because that scanned file has to wait
     ///     for it.
     List<Queued> next(int limit, boolean isCrowded) {
-        return queue.all().stream()
+        return queue.earliest()
                 .takeWhile(file -> !isCrowded || file.closing().isBefore(reached))
                 .filter(this::mayCompare)
                 .limit(limit)
@@ -401,13 +425,30 @@ public final class CloseOrder {
         if (queue.size() >= LISTED_AHEAD_MIN
                 && queue.size() < LISTED_AHEAD_MAX
                 && walk.hasNext()
-                && clock.getAsLong() - queue.all().iterator().next().sinceNanos() < OrderRules.PATIENCE_NANOS
+                && clock.getAsLong()
+                                - queue.earliest().findFirst().orElseThrow().sinceNanos()
+                        < OrderRules.PATIENCE_NANOS
                 && walk.oldestSequence(RelativePath.ROOT, false) != Long.MAX_VALUE) {
             return List.of();
         }
         List<Queued> files = next(limit, isCrowded);
         reached = files.isEmpty() ? reached : reached.max(files.getLast().closing());
         return files;
+    }
+
+    /// Returns queued files that may be scanned ahead of their turn, because they are not part of a bulk copy.
+    /// @param isMemoryScarce whether to skip a directory that has many siblings with queued files, as in a
+    ///     tree with a directory for each file
+    List<Queued> besideBulkCopy(int limit, boolean isMemoryScarce) {
+        Predicate<RelativePath> isQuiet = path -> !(isMemoryScarce && isInBusyTree(path))
+                && names.orderedAbove(path).map(queue::filesBelow).orElse(0) < UnscannedFiles.BULK_FILES_MIN;
+        return queue.outsideBulkCopy(limit, isQuiet).stream()
+                .filter(this::mayCompare)
+                .toList();
+    }
+
+    private boolean isInBusyTree(RelativePath path) {
+        return path.depth() > 1 && queue.busyDirectoriesIn(path.parent().parent()) > QueuedFiles.FEW;
     }
 
     /// Returns whether a queued file may be scanned now. If an earlier version of a small file is still waiting
@@ -443,8 +484,11 @@ public final class CloseOrder {
     ///     directory
     void take(Queued next, boolean isAhead) {
         queue.remove(next.path());
+        if (next.form() == Queued.Form.DIRECTORY) {
+            return;
+        }
         ClosedFile file = follow(next.path(), next.first(), next.closing(), next.sinceNanos());
-        file.isNamed = next.isNamed();
+        file.isNamed = next.form() == Queued.Form.NAMED_FILE;
         file.isBesideBulkCopy = isAhead;
         file.queuedNanos = next.cause() == Cause.WRITTEN ? clock.getAsLong() : next.sinceNanos();
     }
@@ -462,6 +506,7 @@ public final class CloseOrder {
                 : new ClosedFile(path, first, closing, sinceNanos);
         file.item = before == null ? null : before.item;
         closed.put(path, file);
+        pathBytes += before == null ? path.heapBytes() : 0;
         markUncertain(file);
         return file;
     }
@@ -486,7 +531,7 @@ public final class CloseOrder {
                 && item != null
                 && (item.isRead() || isRenamed(item))
                 && isToPropose(path, item, false)) {
-            Completion position = withoutEvent(visit, item, lastSequence);
+            Completion position = withoutEvent(visit, item.stamp(), lastSequence);
             file = follow(path, position, position, clock.getAsLong());
         }
         if (file == null) {
@@ -506,15 +551,60 @@ public final class CloseOrder {
 
     /// Returns the position in the order of local changes for a file that changed without a close or rename
     /// event. A symlink that a directory listing has found is sorted after the files with the same ctime.
-    private Completion withoutEvent(Walk.Visit visit, Item item, long lastSequence) {
+    private Completion withoutEvent(Walk.Visit visit, Stamp stamp, long lastSequence) {
         if (visit.cause() != Cause.LISTED && visit.cause() != Cause.SCAN) {
             return Completion.ofEvent(Math.max(eventTimeNanos, listedTimeNanos), lastSequence)
                     .justAfter();
         }
-        long timeNanos = item.stamp().ctimeNanos() + (item.content() instanceof Content.Symlink ? 1 : 0);
-        listedTimeNanos = Math.max(listedTimeNanos, item.stamp().ctimeNanos());
-        return Completion.listed(timeNanos, visit.path().depth(), item.stamp().inode())
+        long timeNanos =
+                stamp.kind() == Kind.DIRECTORY ? Math.min(stamp.birthNanos(), stamp.ctimeNanos()) : stamp.ctimeNanos();
+        listedTimeNanos = Math.max(listedTimeNanos, timeNanos);
+        return Completion.listed(
+                        timeNanos + (stamp.kind() == Kind.SYMLINK ? 1 : 0),
+                        visit.path().depth(),
+                        stamp.inode())
                 .foundBy(visit.sequence());
+    }
+
+    /// Queues a path instead of scanning it now, at the position that the scan would have given it.
+    void postpone(Walk.Visit visit, Stamp stamp, long lastSequence) {
+        Renamed rename = renamed.remove(visit.path());
+        Completion last = rename == null ? withoutEvent(visit, stamp, lastSequence) : rename.last();
+        queue.put(new Queued(
+                visit.path(),
+                rename == null ? last : rename.first(),
+                last,
+                visit.sequence(),
+                clock.getAsLong(),
+                visit.cause(),
+                form(stamp, rename != null)));
+    }
+
+    /// Returns a scanned file to the queue, at its former position. Every `sync` barrier waits for it again.
+    void putBack(RelativePath path, Stamp stamp, Completion position, boolean isBlocked) {
+        ClosedFile file = closed.remove(path);
+        uncertain.remove(file);
+        pathBytes -= file == null ? 0 : path.heapBytes();
+        Queued read = file == null
+                ? new Queued(path, position, position, 0, clock.getAsLong(), Cause.EVENT, form(stamp, false))
+                : new Queued(
+                        path, file.first, file.closing, 0, file.sinceNanos, Cause.EVENT, form(stamp, file.isNamed));
+        Queued newer = queue.get(path);
+        queue.putBack(
+                newer == null
+                        ? read
+                        : merged(newer, earliest(read.first(), newer.first()), 0, read.sinceNanos(), read.cause()),
+                isBlocked && newer == null);
+    }
+
+    private static Queued.Form form(Stamp stamp, boolean isNamed) {
+        return stamp.kind() == Kind.DIRECTORY
+                ? Queued.Form.DIRECTORY
+                : isNamed ? Queued.Form.NAMED_FILE : Queued.Form.FILE;
+    }
+
+    int pathBytes() {
+        return pathBytes;
     }
 
     /// Cleans up after a file was removed from the `closed` map. If the file was deleted or reopened before it
@@ -522,6 +612,7 @@ public final class CloseOrder {
     ///
     /// @param now the file as it was last scanned; null if the file is missing
     private void drop(ClosedFile file, @Nullable Item now) {
+        pathBytes -= file.path.heapBytes();
         uncertain.remove(file);
         boolean isGoneOrOpen = now == null || !now.isRead() || now.isOpen();
         if (isGoneOrOpen && !file.hasLeft && isUnproposed(file)) {
@@ -674,6 +765,11 @@ public final class CloseOrder {
 
     public UnscannedFiles unscanned() {
         long nowNanos = clock.getAsLong();
-        return new UnscannedFiles(queue, walk, progress.update(walk, queue.size() + closed.size(), nowNanos), nowNanos);
+        return new UnscannedFiles(
+                queue,
+                walk,
+                progress.update(walk, queue.size() + closed.size(), nowNanos),
+                observation.isOverfull(),
+                nowNanos);
     }
 }

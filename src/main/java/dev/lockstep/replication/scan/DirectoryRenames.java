@@ -90,6 +90,7 @@ final class DirectoryRenames {
                 + order.walk().size()
                 + largeReads.paths().size();
         if (pending > RecentPaths.PATHS_MAX
+                || !order.queue().isAllOnHeap()
                 || !isKnownDirectory(from, to)
                 || folder.root().disks().isAnyBelow(from)
                 || folder.rules().dependOn(from, to)
@@ -98,7 +99,7 @@ final class DirectoryRenames {
         }
         Stream.of(
                         order.dirty().some(pending).stream(),
-                        order.queue().all().stream().map(ScanQueue.Queued::path),
+                        order.queue().onHeap().map(ScanQueue.Queued::path),
                         largeReads.paths().stream())
                 .flatMap(paths -> paths)
                 .filter(path -> !path.isRoot() && path.startsWith(from))

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.scan;
 
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.scan.observed.Subtree;
 import java.util.ArrayList;
@@ -17,8 +18,13 @@ import org.jspecify.annotations.Nullable;
 /// Each path keeps the sequence number of its oldest unprocessed hint, because `sync` barriers wait for those
 /// numbers.
 public final class DirtyPaths {
-    /// Backpressure limit: while this many paths are waiting, further change hints stay in the [Hints] queue.
-    static final int PATHS_MAX = 20_000;
+    /// Backpressure limit: while the waiting paths and the [Walk] occupy this much, further change hints stay in the
+    /// [Hints] queue. A `sync` barrier may take hints until twice this limit is reached.
+    static final int BYTES_MAX = HeapBudget.DIRTY_PATHS.bytes() / 2;
+
+    private static final int ENTRY_BYTES = 96;
+    /// The outdated elements of `byDue` are removed once they outnumber the waiting paths by this many.
+    private static final int OUTDATED_MAX = 1024;
 
     public static final long SETTLE_NANOS = 200_000_000;
     public static final long SETTLE_LONGEST_NANOS = 2_000_000_000;
@@ -62,6 +68,7 @@ public final class DirtyPaths {
     private final Map<RelativePath, DirtyPath> byPath = new HashMap<>();
     private final PriorityQueue<DirtyPath> byDue =
             new PriorityQueue<>((a, b) -> Long.signum(a.dueNanos() - b.dueNanos()));
+    private int heapBytes;
 
     /// Schedules an immediate scan of a path. There is one exception: if the file may still be open for writing
     /// and `use` is [Use#NONE], the scan keeps its scheduled time.
@@ -128,12 +135,22 @@ public final class DirtyPaths {
         if (!dirty.equals(before)) {
             byPath.put(path, dirty);
             byDue.add(dirty);
+            heapBytes += before == null ? ENTRY_BYTES + path.ownHeapBytes() : 0;
+        }
+        if (byDue.size() > 2 * byPath.size() + OUTDATED_MAX) {
+            byDue.removeIf(one -> !one.equals(byPath.get(one.path())));
         }
     }
 
     @Nullable
     DirtyPath remove(RelativePath path) {
-        return byPath.remove(path);
+        DirtyPath removed = byPath.remove(path);
+        heapBytes -= removed == null ? 0 : ENTRY_BYTES + path.ownHeapBytes();
+        return removed;
+    }
+
+    int heapBytes() {
+        return heapBytes;
     }
 
     boolean contains(RelativePath path) {
@@ -157,7 +174,8 @@ public final class DirtyPaths {
         List<DirtyPath> due = new ArrayList<>();
         while (due.size() < limit && !byDue.isEmpty() && byDue.peek().dueNanos() - nowNanos <= 0) {
             DirtyPath dirty = byDue.poll();
-            if (byPath.remove(dirty.path(), dirty)) {
+            if (dirty.equals(byPath.get(dirty.path()))) {
+                remove(dirty.path());
                 due.add(dirty);
             }
         }

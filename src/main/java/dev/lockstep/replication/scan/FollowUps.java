@@ -84,7 +84,7 @@ final class FollowUps {
             case ScanResult.Unreadable(String reason) -> {
                 listings.unreadable().put(path, reason);
                 // If very many paths are waiting already, leave the retry to the next full scan.
-                if (dirty.size() < DirtyPaths.PATHS_MAX / 2) {
+                if (dirty.heapBytes() < DirtyPaths.BYTES_MAX / 2) {
                     dirty.later(path, sequence, nowNanos, UNREADABLE_RETRY_NANOS, Use.NONE);
                 }
             }

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.scan;
 
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.watch.Hint;
 import java.util.ArrayDeque;
@@ -15,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// hints are dropped until the control loop has taken that hint. Hints for files that are saved outside the
 /// directories of the burst are still queued, because the full scan might take minutes to reach those files.
 public final class Hints {
-    static final int KEPT_MAX = 20_000;
+    static final int BYTES_MAX = HeapBudget.EVENTS.bytes();
+    /// The queue overflows at this size. The rest is reserved for the files that are saved beside the burst.
+    static final int BURST_BYTES_MAX = BYTES_MAX / 4 * 3;
+
+    private static final int HINT_BYTES = 32;
 
     /// A burst of changes is assumed if more than this many consecutive close events come from the same
     /// directory.
@@ -30,22 +35,39 @@ public final class Hints {
     private RelativePath runDirectory = RelativePath.ROOT;
     private int run;
     private long taken;
+    private int bytes;
 
     /// Adds a hint, and returns whether the queue was empty before.
     public synchronized boolean add(Hint hint) {
-        if (everything == null && waiting.size() < KEPT_MAX) {
-            waiting.add(hint);
+        if (everything == null && bytes < BURST_BYTES_MAX) {
+            enqueue(hint);
             return waiting.size() == 1;
         }
         if (everything == null) {
             everything = new Hint.DirtySubtree(RelativePath.ROOT);
-            waiting.add(everything);
+            enqueue(everything);
             run = 0;
         }
-        if (countOutsideBurst(hint) && waiting.size() < 2 * KEPT_MAX) {
-            waiting.add(hint);
+        if (countOutsideBurst(hint) && bytes + heapBytes(hint) <= BYTES_MAX) {
+            enqueue(hint);
         }
         return false;
+    }
+
+    private void enqueue(Hint hint) {
+        waiting.add(hint);
+        bytes += heapBytes(hint);
+    }
+
+    static int heapBytes(Hint hint) {
+        return HINT_BYTES
+                + switch (hint) {
+                    case Hint.Dirty dirty -> dirty.path().ownHeapBytes();
+                    case Hint.DirtySubtree subtree -> subtree.path().ownHeapBytes();
+                    case Hint.Moved moved ->
+                        moved.from().ownHeapBytes() + moved.to().ownHeapBytes();
+                    case Hint.EverythingDirty _, Hint.Unwatched _, Hint.RootGone _ -> 0;
+                };
     }
 
     private boolean countOutsideBurst(Hint hint) {
@@ -62,6 +84,7 @@ public final class Hints {
         List<Hint> some = new ArrayList<>();
         while (some.size() < limit && !waiting.isEmpty()) {
             some.add(waiting.remove());
+            bytes -= heapBytes(some.getLast());
             everything = some.getLast().equals(everything) ? null : everything;
         }
         taken += some.size();

@@ -1,20 +1,25 @@
 package dev.lockstep.replication.scan;
 
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.index.Codec;
 import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.index.SpillingMap;
 import dev.lockstep.replication.order.Completion;
 import dev.lockstep.replication.order.OrderedDirectories;
 import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.scan.compare.PendingNames;
+import dev.lockstep.replication.scan.observed.HeapBounds;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
-import java.util.ArrayDeque;
-import java.util.Collection;
+import java.nio.ByteBuffer;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -29,7 +34,11 @@ import org.jspecify.annotations.Nullable;
 /// looked up in a bounded list of recent paths. If the path is no longer in that list, a later position is used.
 /// Only the control loop uses this class.
 public final class NameEvents {
-    private static final int RECENT_MAX = 8192;
+    /// The estimated heap bytes of an element of `recent` and of an [Event], without their paths.
+    private static final int RECENT_BYTES = 96;
+
+    private static final int EVENT_BYTES = 224;
+    private static final int RECENT_BYTES_MAX = HeapBudget.NAME_EVENTS.bytes() / 2;
 
     /// The maximum number of [Event] objects that are kept. Further changes get no exact position, as if they had
     /// been made while the folder was not watched.
@@ -44,7 +53,10 @@ public final class NameEvents {
     private final LongSupplier clock;
     private final EventDrains drains;
     private final SequencedMap<RelativePath, Completion> recent = new LinkedHashMap<>();
-    private final Map<RelativePath, Deque<Event>> byDirectory = new LinkedHashMap<>();
+    private final Map<RelativePath, KeyRange> byDirectory = new LinkedHashMap<>();
+    /// The events of all ordered directories. Each directory has its own range of keys.
+    private final SpillingMap<Long, Event> events;
+    private final Codec<RelativePath> paths = Codec.paths();
 
     /// The file versions that were deleted or overwritten before they could be proposed, by path. An element
     /// stays in this map until the time of the deletion or overwrite is known.
@@ -54,8 +66,25 @@ public final class NameEvents {
     /// [#recent]. The position is an upper bound: no such path was deleted or renamed later.
     private Completion forgotten = Completion.EARLIEST;
 
-    private int events;
+    private int recentBytes;
+    private long ranges;
     private long layoutsNanos;
+
+    /// The keys of the events of one ordered directory.
+    private static final class KeyRange {
+        private static final int BITS = 32;
+
+        /// All keys are greater than `floor`, and at most `last`.
+        private long floor;
+
+        private long last;
+        private int size;
+
+        private KeyRange(long number) {
+            this.floor = number << BITS;
+            this.last = floor;
+        }
+    }
 
     /// One change in a directory whose changes are replicated strictly in order. The change is a new, deleted or
     /// renamed name, an attribute change, or a file version that disappeared before it was proposed.
@@ -65,6 +94,7 @@ public final class NameEvents {
         private final long sinceNanos;
         private final boolean isOfVersion;
         private Completion last;
+        private long key;
 
         /// The position in `last` may still change until the inotify queue flush with this number has
         /// finished. The value is 0 if `last` is final.
@@ -109,6 +139,13 @@ public final class NameEvents {
         this.directories = new OrderedDirectories<>(new ObservedNames(folder), folder.rules()::ordered);
         this.clock = clock;
         this.drains = drains;
+        HeapBounds bounds = folder.observation().bounds();
+        this.events = bounds.workspace()
+                .map(
+                        Codec.NUMBER,
+                        new Codec<>(this::write, this::read),
+                        bounds.bytesMax(HeapBudget.NAME_EVENTS) / 2,
+                        (_, event) -> EVENT_BYTES + event.path.ownHeapBytes());
         this.layoutsNanos = clock.getAsLong();
     }
 
@@ -155,14 +192,15 @@ public final class NameEvents {
     /// @param first if the path had a file version that was not proposed yet, the position of that version in the
     ///     order of local changes; otherwise equal to `position`
     void named(RelativePath path, Completion first, Completion position) {
-        recent.putLast(path, position);
-        if (recent.size() > RECENT_MAX) {
-            forgotten = later(forgotten, recent.pollFirstEntry().getValue());
+        recentBytes += recent.putLast(path, position) == null ? RECENT_BYTES + path.ownHeapBytes() : 0;
+        while (recentBytes > RECENT_BYTES_MAX) {
+            Map.Entry<RelativePath, Completion> oldest = recent.pollFirstEntry();
+            recentBytes -= RECENT_BYTES + oldest.getKey().ownHeapBytes();
+            forgotten = later(forgotten, oldest.getValue());
         }
         Event skipped = openEnded.remove(path);
         if (skipped != null) {
-            skipped.last = skipped.last.max(position);
-            skipped.drain = 0;
+            end(skipped, position);
         }
         add(new Event(path, first, position, clock.getAsLong(), false));
     }
@@ -182,18 +220,26 @@ public final class NameEvents {
     /// inotify event for the deletion, rename or reopening may still be in the kernel's queue.
     void skipped(ClosedFile file) {
         Event event = new Event(file.path, file.first, file.closing, file.sinceNanos, true);
+        event.drain = drains.next();
         if (!openEnded.containsKey(file.path) && add(event)) {
-            event.drain = drains.next();
             openEnded.put(file.path, event);
         }
     }
 
+    private void end(Event event, Completion position) {
+        event.last = event.last.max(position);
+        event.drain = 0;
+        events.put(event.key, event);
+    }
+
     private boolean add(Event event) {
         Optional<RelativePath> directory =
-                events < EVENTS_MAX && !event.path.isRoot() ? orderedAbove(event.path) : Optional.empty();
+                events.size() < EVENTS_MAX && !event.path.isRoot() ? orderedAbove(event.path) : Optional.empty();
         directory.ifPresent(one -> {
-            byDirectory.computeIfAbsent(one, _ -> new ArrayDeque<>()).addLast(event);
-            events++;
+            KeyRange range = byDirectory.computeIfAbsent(one, _ -> new KeyRange(ranges++));
+            range.size++;
+            event.key = ++range.last;
+            events.put(event.key, event);
         });
         return directory.isPresent();
     }
@@ -215,8 +261,7 @@ public final class NameEvents {
     boolean confirm(long endedDrain, Completion now) {
         return openEnded.values().removeIf(event -> {
             if (event.drain <= endedDrain) {
-                event.last = event.last.max(now);
-                event.drain = 0;
+                end(event, now);
             }
             return event.isCertain();
         });
@@ -244,24 +289,55 @@ public final class NameEvents {
         return other.sequence() > one.sequence() ? other : one;
     }
 
-    /// Returns the events of each ordered directory, oldest first.
-    public Map<RelativePath, ? extends Collection<Event>> byDirectory() {
-        return Collections.unmodifiableMap(byDirectory);
+    /// Returns the ordered directories that have events.
+    public Set<RelativePath> directories() {
+        return Collections.unmodifiableSet(byDirectory.keySet());
+    }
+
+    /// Returns the oldest events of one of the [#directories].
+    public List<Event> oldest(RelativePath directory, int limit) {
+        KeyRange range = Objects.requireNonNull(byDirectory.get(directory));
+        List<Event> oldest = events.after(range.floor, Math.min(limit, range.size)).stream()
+                .map(Map.Entry::getValue)
+                .toList();
+        range.floor = oldest.getFirst().key - 1;
+        return oldest;
     }
 
     boolean isEmpty() {
-        return events == 0;
+        return events.isEmpty();
     }
 
     /// Removes the given events from an ordered directory. Call this when no change is waiting for those events
     /// any more.
-    public void remove(RelativePath directory, Set<Event> finished) {
-        Deque<Event> all = byDirectory.getOrDefault(directory, new ArrayDeque<>());
-        int before = all.size();
-        all.removeIf(finished::contains);
-        events -= before - all.size();
-        if (all.isEmpty()) {
+    public void remove(RelativePath directory, List<Event> finished) {
+        KeyRange range = Objects.requireNonNull(byDirectory.get(directory));
+        finished.forEach(event -> events.remove(event.key));
+        range.size -= finished.size();
+        if (range.size == 0) {
             byDirectory.remove(directory);
         }
+    }
+
+    // --- encoding ---
+
+    private void write(ByteBuffer out, Event event) {
+        PendingNames.COMPLETION.writer().accept(out, event.first);
+        PendingNames.COMPLETION.writer().accept(out, event.last);
+        out.putLong(event.sinceNanos).putLong(event.key).putLong(event.drain).put((byte) (event.isOfVersion ? 1 : 0));
+        paths.writer().accept(out, event.path);
+    }
+
+    private Event read(ByteBuffer in) {
+        Completion first = PendingNames.COMPLETION.reader().apply(in);
+        Completion last = PendingNames.COMPLETION.reader().apply(in);
+        long sinceNanos = in.getLong();
+        long key = in.getLong();
+        long drain = in.getLong();
+        boolean isOfVersion = in.get() == 1;
+        Event event = new Event(paths.reader().apply(in), first, last, sinceNanos, isOfVersion);
+        event.key = key;
+        event.drain = drain;
+        return event;
     }
 }

@@ -1,51 +1,40 @@
 package dev.lockstep.replication.scan;
 
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.order.Completion;
 import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import dev.lockstep.replication.scan.observed.HeapBounds;
+import dev.lockstep.replication.scan.observed.Subtree;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableSet;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The closed files that are waiting to be scanned, sorted by their [Completion] and indexed by directory. Only
-/// the control loop uses this class.
+/// The changed files that are waiting to be read, sorted by their [Completion]. The queue has no length limit, so the
+/// directory walk never has to wait for it. The earliest and the newest files are on the heap, and the rest is spilled
+/// to disk. Only the control loop uses this class.
+///
+/// *Blocked* files were read before, but could not be proposed. They are kept apart until [#retryBlocked], so that the
+/// files behind them are read. Only symlinks and the changes in ordered directories wait for them.
 final class ScanQueue {
-    /// Backpressure limit: while this many files are queued, further change hints stay in the [Hints] queue, and
-    /// the directory walk pauses.
-    static final int FILES_MAX = 40_000;
+    private static final int LOADED_MAX = 256;
 
-    /// A directory with at most this many queued files does not count as part of a bulk copy.
-    private static final int FEW = 32;
+    private final int heapBytesMax;
+    private final int loadedMax;
+    private final QueuedFiles heap = new QueuedFiles();
+    private SpilledFiles spilled;
+    private SpilledFiles blocked;
 
-    private static final int SEARCHED_MAX = 4096;
-
-    private final Map<RelativePath, Queued> byPath = new HashMap<>();
-    private final NavigableSet<Queued> inOrder = new TreeSet<>();
-    private final Map<RelativePath, Branch> branches = new HashMap<>();
-
-    /// The queued files that were closed more than once.
-    private final Map<RelativePath, Queued> repeated = new HashMap<>();
-
-    private int scanned;
-
-    /// A closed file that is waiting to be scanned.
+    /// A path that is waiting to be read.
     ///
     /// @param first the position in the change order of the earliest version that has not been read
     /// @param closing the position in the change order of the latest version
     /// @param sequence the sequence number of the oldest unprocessed change hint for the path
     /// @param sinceNanos the time of that hint
-    /// @param isNamed whether the file got its name from a rename or link(2), and therefore counts as closed
     record Queued(
             RelativePath path,
             Completion first,
@@ -53,8 +42,22 @@ final class ScanQueue {
             long sequence,
             long sinceNanos,
             Cause cause,
-            boolean isNamed)
+            Form form)
             implements Comparable<Queued> {
+        enum Form {
+            FILE,
+            /// A file that got its name from a rename or link(2), and therefore counts as closed.
+            NAMED_FILE,
+            /// A directory. Its children are queued separately.
+            DIRECTORY;
+
+            static final List<Form> ALL = List.of(values());
+        }
+
+        boolean isRepeated() {
+            return first.isBefore(closing);
+        }
+
         @Override
         public int compareTo(Queued other) {
             int order = closing.compareTo(other.closing);
@@ -62,119 +65,167 @@ final class ScanQueue {
         }
     }
 
-    /// A directory that contains queued files, directly or in subdirectories.
-    private static final class Branch {
-        private final NavigableSet<Queued> own = new TreeSet<>();
-        private final Set<Branch> children = new LinkedHashSet<>();
-        /// The number of queued files in this directory and in all its subdirectories.
-        private int files;
+    ScanQueue(HeapBounds bounds) {
+        int eighth = bounds.bytesMax(HeapBudget.SCAN_QUEUE) / 8;
+        this.heapBytesMax = 6 * eighth;
+        this.loadedMax = Math.clamp(eighth / QueuedFiles.FILE_BYTES, 1, LOADED_MAX);
+        this.spilled = new SpilledFiles(bounds.workspace(), eighth);
+        this.blocked = new SpilledFiles(bounds.workspace(), eighth);
     }
 
     @Nullable
     Queued get(RelativePath path) {
-        return byPath.get(path);
+        Queued file = heap.get(path);
+        file = file == null ? spilled.get(path) : file;
+        return file == null ? blocked.get(path) : file;
     }
 
     /// Adds a file to the queue, and replaces any earlier element for the same path.
     void put(Queued file) {
         remove(file.path());
-        byPath.put(file.path(), file);
-        inOrder.add(file);
-        if (file.first().isBefore(file.closing())) {
-            repeated.put(file.path(), file);
+        heap.add(file);
+        spillIfFull();
+    }
+
+    /// Like [#put], for a queued file whose positions are unchanged. A spilled file stays on disk.
+    void update(Queued file) {
+        if (!spilled.update(file)) {
+            put(file);
         }
-        scanned += file.cause() == Cause.SCAN ? 1 : 0;
-        Branch added = null;
-        for (RelativePath at = file.path(); !at.isRoot(); at = at.parent()) {
-            Branch branch = branches.computeIfAbsent(at.parent(), _ -> new Branch());
-            if (at.depth() == file.path().depth()) {
-                branch.own.add(file);
-            } else if (added != null) {
-                branch.children.add(added);
-            }
-            branch.files++;
-            added = branch.files == 1 ? branch : null;
-        }
+    }
+
+    /// Like [#put], for a file that was read before. The file is not read ahead of its turn again.
+    void putBack(Queued file, boolean isBlocked) {
+        remove(file.path());
+        (isBlocked ? blocked : spilled).add(file);
     }
 
     @Nullable
     Queued remove(RelativePath path) {
-        Queued file = byPath.remove(path);
-        if (file == null) {
-            return null;
+        Queued file = heap.remove(path);
+        file = file == null ? spilled.remove(path) : file;
+        return file == null ? blocked.remove(path) : file;
+    }
+
+    /// Queues the blocked files again. Call this only while the queue is empty.
+    void retryBlocked() {
+        SpilledFiles empty = spilled;
+        spilled = blocked;
+        blocked = empty;
+    }
+
+    /// Moves the latest files to disk, except for a few that were saved beside the bulk copy.
+    private void spillIfFull() {
+        if (heap.heapBytes() <= heapBytesMax) {
+            return;
         }
-        inOrder.remove(file);
-        repeated.remove(path);
-        scanned -= file.cause() == Cause.SCAN ? 1 : 0;
-        Branch emptied = null;
-        for (RelativePath at = path; !at.isRoot(); at = at.parent()) {
-            Branch branch = Objects.requireNonNull(branches.get(at.parent()));
-            if (at.depth() == path.depth()) {
-                branch.own.remove(file);
-            } else if (emptied != null) {
-                branch.children.remove(emptied);
+        Set<Queued> kept = outsideBulkCopy(loadedMax / 4, _ -> true).stream()
+                .limit(loadedMax / 4)
+                .collect(Collectors.toSet());
+        for (Queued file :
+                List.copyOf(heap.all().tailSet(heap.all().first(), false).reversed())) {
+            if (heap.heapBytes() > heapBytesMax / 4 * 3 && !kept.contains(file)) {
+                heap.remove(file.path());
+                spilled.add(file);
             }
-            branch.files--;
-            emptied = branch.files == 0 ? branches.remove(at.parent()) : null;
         }
-        return file;
     }
 
-    /// Returns all queued files, earliest first.
-    Collection<Queued> all() {
-        return inOrder;
+    /// Returns the earliest files, in order. The result is empty only if the queue is empty.
+    Stream<Queued> earliest() {
+        if (spilled.size() > 0 && loaded().limit(loadedMax).count() <= loadedMax / 2) {
+            spilled.take(loadedMax).forEach(heap::add);
+            spillIfFull();
+        }
+        return loaded();
     }
 
+    private Stream<Queued> loaded() {
+        Completion end = spilled.first();
+        return onHeap().takeWhile(file -> !end.isBefore(file.closing()));
+    }
+
+    Stream<Queued> onHeap() {
+        return heap.all().stream();
+    }
+
+    boolean isAllOnHeap() {
+        return spilled.size() == 0 && blocked.size() == 0;
+    }
+
+    /// Returns the number of files, without the blocked ones.
     int size() {
-        return byPath.size();
+        return heap.size() + spilled.size();
+    }
+
+    /// Returns the number of subdirectories that have queued files on the heap.
+    int busyDirectoriesIn(RelativePath directory) {
+        return heap.busyDirectoriesIn(directory);
+    }
+
+    int blockedSize() {
+        return blocked.size();
+    }
+
+    int filesBelow(RelativePath directory) {
+        return heap.filesBelow(directory) + spilled.filesBelow(directory);
     }
 
     /// Returns whether any queued file was found by a rescan rather than through an inotify event.
     boolean hasScanned() {
-        return scanned > 0;
+        return heap.hasScanned() || spilled.hasScanned();
     }
 
-    /// Returns when the earliest queued file in or below the directory was closed, or [Completion#NEVER] if there
-    /// is no such file.
+    /// Returns a position before which no queued file in or below the directory was closed for the last time, or
+    /// [Completion#NEVER] if there is no such file.
     Completion first(RelativePath directory) {
-        Branch top = branches.get(directory);
-        if (top == null || directory.isRoot()) {
-            return top == null ? Completion.NEVER : inOrder.first().closing();
-        }
-        Completion first = Completion.NEVER;
-        for (Deque<Branch> open = new ArrayDeque<>(List.of(top)); !open.isEmpty(); ) {
-            Branch branch = open.removeFirst();
-            if (!branch.own.isEmpty() && branch.own.first().closing().isBefore(first)) {
-                first = branch.own.first().closing();
-            }
-            open.addAll(branch.children);
-        }
-        return first;
+        return heap.first(directory).min(spilled.first(directory));
     }
 
-    /// Returns the queued files at or below the path that were closed more than once.
-    List<Queued> repeated(RelativePath top) {
-        return repeated.isEmpty()
-                ? List.of()
-                : repeated.values().stream()
-                        .filter(file -> file.path().startsWith(top))
-                        .toList();
+    /// Like [#first], for the blocked files.
+    Completion firstBlocked(RelativePath directory) {
+        return blocked.first(directory);
     }
 
-    /// Returns queued files that are probably not part of a bulk copy, because few files are queued in their
-    /// directories. An example is a document that is saved while a tree is copied elsewhere. Directories closer
-    /// to the root come first.
-    List<Queued> outsideBulkCopy(int limit) {
-        List<Queued> found = new ArrayList<>();
-        Deque<Branch> open = new ArrayDeque<>();
-        Optional.ofNullable(branches.get(RelativePath.ROOT)).ifPresent(open::add);
-        for (int searched = 0; !open.isEmpty() && found.size() < limit && searched < SEARCHED_MAX; searched++) {
-            Branch branch = open.removeFirst();
-            if (branch.own.size() <= FEW) {
-                found.addAll(branch.own);
-            }
-            branch.children.forEach(branch.files <= FEW ? open::addFirst : open::addLast);
+    /// Returns the earliest unread versions at or below the path that a later version has replaced.
+    Superseded superseded(RelativePath top) {
+        return new Superseded(
+                heap.repeated(top).stream()
+                        .sorted(Comparator.comparing(Queued::first))
+                        .limit(2)
+                        .toList(),
+                spilled.firstRepeated(top).min(blocked.firstRepeated(top)));
+    }
+
+    /// @param onHeap two files are enough, because a query ignores only one path
+    record Superseded(List<Queued> onHeap, Completion onDisk) {
+        boolean isAnyBefore(Completion change, RelativePath ignored) {
+            return onDisk.isBefore(change)
+                    || onHeap.stream()
+                            .anyMatch(one ->
+                                    one.first().isBefore(change) && !one.path().equals(ignored));
         }
-        return found;
+    }
+
+    /// Returns a lower bound of the sequence numbers in the subtree, or [Long#MAX_VALUE] if it has no queued file.
+    long oldestSequence(Subtree subtree, boolean areBlockedCounted) {
+        long oldest = onHeap().filter(file -> subtree.contains(file.path()))
+                .mapToLong(Queued::sequence)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        for (SpilledFiles files : areBlockedCounted ? List.of(spilled, blocked) : List.of(spilled)) {
+            oldest = Math.min(oldest, files.oldestSequence(subtree.top()));
+            for (RelativePath at = subtree.top(); !at.isRoot(); at = at.parent()) {
+                Queued file = files.get(at);
+                oldest = file == null ? oldest : Math.min(oldest, file.sequence());
+            }
+        }
+        return oldest;
+    }
+
+    /// See [QueuedFiles#outsideBulkCopy].
+    List<Queued> outsideBulkCopy(int limit, Predicate<RelativePath> isQuiet) {
+        return heap.outsideBulkCopy(
+                limit, path -> isQuiet.test(path) && spilled.filesIn(path.parent()) <= QueuedFiles.FEW);
     }
 }

@@ -2,11 +2,11 @@ package dev.lockstep.replication.scan;
 
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.DirtyPaths.Use;
+import dev.lockstep.replication.scan.ScanMemory.Watermark;
 import dev.lockstep.replication.scan.compare.Background;
 import dev.lockstep.replication.scan.compare.FolderScanner;
 import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
@@ -51,6 +51,8 @@ public final class Scans {
     /// The maximum time that one call of [#step] spends walking the folder, so that a full scan does not delay
     /// edits.
     private static final long STEP_NANOS_MAX = 20_000_000;
+    /// The same limit during a bulk copy, whose files cannot be proposed until the walk has passed them.
+    private static final long BULK_STEP_NANOS_MAX = 100_000_000;
 
     private static final int HINTS_AT_ONCE = 2048;
     private static final int VISITS_AT_ONCE = 2048;
@@ -65,13 +67,13 @@ public final class Scans {
     private final FolderScanner scanner;
     private final Observation observation;
 
-    private final FolderRoot root;
+    private final ObservedFolder folder;
 
     private final Events events;
     private final LongSupplier clock;
 
     private final DirectoryRenames renames;
-    private final FolderRules rules;
+    private final ScanMemory memory;
 
     private final CloseOrder order;
     private final DirtyPaths dirty;
@@ -127,9 +129,8 @@ public final class Scans {
         this.replacements = new Replacements(observation);
         this.growing = new GrowingFiles(folder.root(), observation);
 
-        this.root = folder.root();
-
-        this.rules = folder.rules();
+        this.folder = folder;
+        this.memory = new ScanMemory(folder, order, scanner, largeReads);
 
         this.events = events;
         this.renames = new DirectoryRenames(folder, order, largeReads, clock);
@@ -188,14 +189,13 @@ public final class Scans {
     /// full scan then finds the change.
     ///
     /// Hints normally stay in their queue while too many paths are waiting. However, `sync` barriers and the
-    /// check for missing files empty that queue regardless. Hints for saved files have a higher limit, because
-    /// the full scan might take minutes to reach those files.
+    /// check for missing files empty that queue regardless. Hints for saved files are never dropped, because
+    /// their queue spills to disk.
     private boolean isTooMuch(Hint hint) {
         return switch (hint) {
-            case Hint.Dirty(RelativePath _, Hint.Cause cause)
-            when cause == Hint.Cause.CLOSED -> order.queue().size() >= 2 * ScanQueue.FILES_MAX;
+            case Hint.Dirty(RelativePath _, Hint.Cause cause) when cause == Hint.Cause.CLOSED -> false;
             case Hint.Dirty _, Hint.DirtySubtree _, Hint.Moved _ ->
-                dirty.size() + walk.size() >= 2 * DirtyPaths.PATHS_MAX;
+                dirty.heapBytes() + walk.heapBytes() >= 2 * DirtyPaths.BYTES_MAX;
             case Hint.EverythingDirty _, Hint.Unwatched _, Hint.RootGone _ -> false;
         };
     }
@@ -351,36 +351,52 @@ public final class Scans {
     public boolean step(Capacity capacity) {
         scanner.begin();
         takeHints();
-        begun.stream().filter(dirty::mayBeOpen).forEach(path -> isUnfinished(path, Use.OPEN));
+        begun.stream()
+                .filter(path -> dirty.mayBeOpen(path) && !memory.isAbove(Watermark.FULL))
+                .forEach(path -> isUnfinished(path, Use.OPEN));
         begun.clear();
-        boolean isAny = compareClosed(order.takeHurried(), false);
+        boolean isAny = compareHurried();
         if (capacity.compareTo(Capacity.CROWDED) <= 0) {
             isAny |= compareDue();
             isAny |= walk();
-            isAny |= compareClosed(order.takeNext(AT_ONCE, capacity == Capacity.CROWDED), false);
+            isAny |= !memory.isAbove(readingMark())
+                    && compareClosed(order.takeNext(AT_ONCE, capacity == Capacity.CROWDED), false);
         }
-        if (capacity != Capacity.NONE && order.queue().size() > 0 && clock.getAsLong() - aheadNanos >= 0) {
+        if (mayReadAhead(capacity) && clock.getAsLong() - aheadNanos >= 0) {
             aheadNanos = clock.getAsLong() + AHEAD_EVERY_NANOS;
-            isAny |= compareClosed(
-                    order.queue().outsideBulkCopy(AHEAD_AT_ONCE).stream()
-                            .filter(order::mayCompare)
-                            .toList(),
-                    true);
+            isAny |= compareClosed(order.besideBulkCopy(AHEAD_AT_ONCE, memory.isAbove(Watermark.LOW)), true);
         }
         missing.step();
         renames.step();
         boolean areRenamesKnown = !replacements.isAnyAwaited(clock.getAsLong())
                 && missing.areEventsHandled()
                 && !walk.isUnderWay()
-                && dirty.untilDue(clock.getAsLong()) > 0
-                && canQueueFiles();
+                && dirty.untilDue(clock.getAsLong()) > 0;
         isAny |= observation.setKnown(
                 areRenamesKnown, areRenamesKnown && order.queue().size() == 0);
         return confirmOrder() || isAny;
     }
 
-    private boolean canQueueFiles() {
-        return order.queue().size() < ScanQueue.FILES_MAX;
+    /// Scans the queued files that other changes are waiting for. A file that is in memory already needs no more.
+    private boolean compareHurried() {
+        boolean isAny = false;
+        for (ScanQueue.Queued file : order.takeHurried()) {
+            if (order.isTracked(file.path()) || !memory.isAbove(isAny ? Watermark.LOW : Watermark.HIGH)) {
+                compareQueued(file, false);
+                isAny = true;
+            }
+        }
+        return isAny;
+    }
+
+    /// Returns how far the queue may fill the memory. While the walk is finding more files, most files that are
+    /// read would only wait for it.
+    private Watermark readingMark() {
+        return isFindingMore() ? Watermark.LOW : Watermark.FULL;
+    }
+
+    private boolean mayReadAhead(Capacity capacity) {
+        return capacity != Capacity.NONE && order.queue().size() > 0 && !memory.isAbove(Watermark.HIGH);
     }
 
     private void takeHints() {
@@ -399,7 +415,7 @@ public final class Scans {
     }
 
     private boolean canTakeHints() {
-        return dirty.size() + walk.size() < DirtyPaths.PATHS_MAX && canQueueFiles();
+        return dirty.heapBytes() + walk.heapBytes() < DirtyPaths.BYTES_MAX;
     }
 
     /// Finalizes the order of the changes that were seen before the last completed flush of the inotify queue.
@@ -418,7 +434,9 @@ public final class Scans {
             if (!awaited.contains(one.path(), one.sequence()) && isUnfinished(one.path(), one.use())) {
                 dirty.whenFinished(one, nowNanos);
             } else {
-                compare(one.path(), one.sequence(), isWritten ? Cause.WRITTEN : Cause.EVENT);
+                compareOrPostpone(
+                        new Walk.Visit(one.path(), one.sequence(), isWritten ? Cause.WRITTEN : Cause.EVENT),
+                        Watermark.FULL);
             }
             if (isWritten) {
                 walkIfDirectory(one.path(), one.sequence());
@@ -431,14 +449,12 @@ public final class Scans {
     }
 
     private boolean walk() {
-        long untilNanos = clock.getAsLong() + STEP_NANOS_MAX;
+        long untilNanos = clock.getAsLong()
+                + (isFindingMore() && size() >= UnscannedFiles.BULK_FILES_MIN ? BULK_STEP_NANOS_MAX : STEP_NANOS_MAX);
         int compared = 0;
         int visits = 0;
-        while (compared < AT_ONCE
-                && visits < VISITS_AT_ONCE
-                && walk.hasNext()
-                && canQueueFiles()
-                && clock.getAsLong() - untilNanos < 0) {
+        while (compared < AT_ONCE && visits < VISITS_AT_ONCE && walk.hasNext() && clock.getAsLong() - untilNanos < 0) {
+
             Walk.Visit visit = walk.next();
             visits++;
             if (visit.closing() == null) {
@@ -455,20 +471,28 @@ public final class Scans {
 
     private boolean compareClosed(List<ScanQueue.Queued> files, boolean areAhead) {
         for (ScanQueue.Queued file : files) {
-            order.take(file, areAhead);
-            compare(file.path(), file.sequence(), file.cause());
-            walkIfDirectory(file.path(), file.sequence());
-            if (file.cause() == Cause.WRITTEN && !dirty.contains(file.path())) {
-                events.read().accept(file.path(), file.sinceNanos());
+            if (!memory.isAbove(areAhead ? Watermark.HIGH : readingMark())) {
+                compareQueued(file, areAhead);
             }
         }
         return !files.isEmpty();
     }
 
+    private void compareQueued(ScanQueue.Queued file, boolean isAhead) {
+        order.take(file, isAhead);
+        compare(file.path(), file.sequence(), file.cause());
+        if (file.form() != ScanQueue.Queued.Form.DIRECTORY) {
+            walkIfDirectory(file.path(), file.sequence());
+        }
+        if (file.cause() == Cause.WRITTEN && !dirty.contains(file.path())) {
+            events.read().accept(file.path(), file.sinceNanos());
+        }
+    }
+
     /// If the path is a directory, schedules a scan of everything below it. This is needed when a directory has
     /// replaced a file that was waiting in the scan queue, because other directory walks skip queued paths.
     private void walkIfDirectory(RelativePath path, long sequence) {
-        if (!path.isRoot() && scanner.directoryAt(path) != null) {
+        if (!path.isRoot() && scanner.probe().directoryAt(path) != null) {
             walk.add(new Walk.Visit(path, sequence, Cause.EVENT));
         }
     }
@@ -478,7 +502,7 @@ public final class Scans {
     private boolean isUnfinished(RelativePath path, Use use) {
         return (use == Use.CREATED || use == Use.OPEN)
                 && !path.isRoot()
-                && !root.disks().isReserved(root, path)
+                && !isReserved(path)
                 && growing.restNanos(path, false, clock.getAsLong()) == 0
                 && scanner.notice(path, use == Use.OPEN) instanceof ScanResult.Unsettled;
     }
@@ -487,20 +511,43 @@ public final class Scans {
         RelativePath path = visit.path();
         renames.visited(visit);
         if (!path.isRoot()) {
-            if (root.disks().isReserved(root, path)) {
+            if (isReserved(path)) {
                 return;
             }
-            compare(path, visit.sequence(), visit.cause());
+            compareOrPostpone(visit, Watermark.LOW);
         }
-        Inode directory = scanner.directoryAt(path);
+        Inode directory = scanner.probe().directoryAt(path);
         if (directory != null && visit.levels() > 0) {
             listings.add(visit, directory);
         }
     }
 
+    private boolean isReserved(RelativePath path) {
+        return folder.root().disks().isReserved(folder.root(), path);
+    }
+
+    /// Compares a path, or queues it if the scanned changes exceed the given part of their memory.
+    private void compareOrPostpone(Walk.Visit visit, Watermark mark) {
+        RelativePath path = visit.path();
+        long sequence = visit.sequence();
+        ScanQueue.Queued queued = order.queue().get(path);
+        if (queued != null && queued.form() == ScanQueue.Queued.Form.DIRECTORY) {
+            // A queued path is skipped, but a directory may have to be listed again.
+            order.queue().remove(path);
+            sequence = Math.min(sequence, queued.sequence());
+            queued = null;
+        }
+        boolean isIdle = queued == null && !path.isRoot() && !dirty.mayBeOpen(path) && !isReserved(path);
+        if (isIdle && memory.postpone(new Walk.Visit(path, sequence, visit.cause()), mark, lastSequence)) {
+            renames.compared(path);
+        } else {
+            compare(path, sequence, visit.cause());
+        }
+    }
+
     private void compare(RelativePath path, long sequence, Cause cause) {
         if (path.isRoot()
-                || root.disks().isReserved(root, path)
+                || isReserved(path)
                 || largeReads.paths().contains(path)
                 || order.covers(path, sequence, cause)) {
             return;
@@ -510,7 +557,9 @@ public final class Scans {
             dirty.now(path, sequence, clock.getAsLong(), awaited.contains(path, sequence) ? Use.CLOSED : Use.NONE);
             return;
         }
-        if (path.depth() == 1 && FolderRules.FILES.contains(path.name()) && rules.read()) {
+        if (path.depth() == 1
+                && FolderRules.FILES.contains(path.name())
+                && folder.rules().read()) {
             // The ignore rules have changed, so files that were ignored before may have to be replicated.
             subtree(RelativePath.ROOT);
         }
@@ -567,7 +616,7 @@ public final class Scans {
         if (file == null) {
             compare(path, lastSequence, Cause.EVENT);
         } else {
-            compareClosed(List.of(file), false);
+            compareQueued(file, false);
         }
         return !dirty.contains(path) && !largeReads.paths().contains(path) && scanner.isAsRecorded(path);
     }
@@ -588,13 +637,13 @@ public final class Scans {
                 || order.isAnyHurried()
                 || order.isDrainDue()
                 || (events.hints().size() > 0 && canTakeHints())
-                || (isScanning && walk.hasNext() && canQueueFiles())
-                || (isScanning && !order.next(1, capacity == Capacity.CROWDED).isEmpty())) {
+                || (isScanning && walk.hasNext())
+                || (isScanning
+                        && !memory.isAbove(readingMark())
+                        && !order.next(1, capacity == Capacity.CROWDED).isEmpty())) {
             return 0;
         }
-        long aheadInNanos = capacity == Capacity.NONE || order.queue().size() == 0
-                ? Long.MAX_VALUE
-                : Math.max(0, aheadNanos - nowNanos);
+        long aheadInNanos = !mayReadAhead(capacity) ? Long.MAX_VALUE : Math.max(0, aheadNanos - nowNanos);
         long restNanos = Math.min(aheadInNanos, renames.restNanos());
         return isScanning
                 ? Math.min(restNanos, Math.min(dirty.untilDue(nowNanos), replacements.restNanos(nowNanos)))
@@ -636,25 +685,34 @@ public final class Scans {
     /// Returns the sequence number of the oldest unprocessed change hint in the subtree, or [Long#MAX_VALUE] if
     /// there is none.
     public long oldestSequence(Subtree subtree) {
-        long queued = order.queue().all().stream()
-                .filter(file -> subtree.contains(file.path()))
-                .mapToLong(ScanQueue.Queued::sequence)
-                .min()
-                .orElse(Long.MAX_VALUE);
+        // While all changes are halted, a barrier reports the halt instead of waiting for them.
+        long queued = order.queue().oldestSequence(subtree, !folder.guard().isHaltedForAge());
         return Math.min(
                 Math.min(queued, largeReads.oldestSequence(subtree)),
                 Math.min(dirty.oldestSequence(subtree), walk.oldestSequence(subtree)));
     }
 
     public int size() {
-        return dirty.size() + order.queue().size() + largeReads.paths().size();
+        return dirty.size()
+                + order.queue().size()
+                + order.queue().blockedSize()
+                + largeReads.paths().size();
     }
 
     public List<RelativePath> some(int limit) {
         List<RelativePath> some = new ArrayList<>(dirty.some(limit));
-        order.queue().all().stream().limit(limit - some.size()).forEach(file -> some.add(file.path()));
+        order.queue().onHeap().limit(limit - some.size()).forEach(file -> some.add(file.path()));
         largeReads.paths().stream().limit(limit).forEach(some::add);
         return some;
+    }
+
+    public ScanMemory memory() {
+        return memory;
+    }
+
+    /// Returns whether directories are being listed, or missing files are being counted.
+    public boolean isSearching() {
+        return walk.isUnderWay() || missing.isCounting();
     }
 
     public Problems unsupported() {

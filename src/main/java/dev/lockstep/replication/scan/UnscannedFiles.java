@@ -5,7 +5,6 @@ import dev.lockstep.replication.order.Completion;
 import dev.lockstep.replication.order.OrderRules;
 import dev.lockstep.replication.scan.observed.Subtree;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +18,9 @@ public final class UnscannedFiles {
     private final Walk walk;
     private final Progress progress;
     private final long nowNanos;
+    private final boolean isWalkPaused;
     private final Map<RelativePath, Completion> queued = new HashMap<>();
-    private final Map<RelativePath, List<ScanQueue.Queued>> repeated = new HashMap<>();
+    private final Map<RelativePath, ScanQueue.Superseded> superseded = new HashMap<>();
     private final Map<RelativePath, Long> unlisted = new HashMap<>();
     private final Map<RelativePath, Long> unlistedByAnyScan = new HashMap<>();
     private @Nullable Completion firstBesideBulkCopy;
@@ -33,7 +33,9 @@ public final class UnscannedFiles {
     /// @param isBulkCopy whether `isWalkLong` is true, or very many files have been waiting for at least 2 s
     record Progress(boolean isBlind, boolean isFinding, boolean isWalkLong, boolean isBulkCopy) {}
 
-    UnscannedFiles(ScanQueue queue, Walk walk, Progress progress, long nowNanos) {
+    /// @param isWalkPaused whether the directory walk cannot continue until some changes are proposed
+    UnscannedFiles(ScanQueue queue, Walk walk, Progress progress, boolean isWalkPaused, long nowNanos) {
+        this.isWalkPaused = isWalkPaused;
         this.queue = queue;
         this.walk = walk;
         this.progress = progress;
@@ -53,7 +55,6 @@ public final class UnscannedFiles {
     public boolean isAnyBefore(Completion change, long horizon, RelativePath directory) {
         return queued.computeIfAbsent(directory, queue::first).isBefore(change)
                 || isUnlisted(
-                        change,
                         horizon,
                         unlisted.computeIfAbsent(directory, _ -> walk.oldestSequence(directory, progress.isFinding())));
     }
@@ -62,7 +63,7 @@ public final class UnscannedFiles {
     /// [#isAnyBefore], this method ignores the files of a running bulk copy.
     public boolean isAnyBesideBulkCopyBefore(Completion change, long horizon) {
         if (firstBesideBulkCopy == null) {
-            firstBesideBulkCopy = queue.outsideBulkCopy(BULK_FILES_MIN).stream()
+            firstBesideBulkCopy = queue.outsideBulkCopy(BULK_FILES_MIN, _ -> true).stream()
                     .filter(one -> !one.closing().isListed() || !progress.isWalkLong())
                     .filter(one -> nowNanos - one.sinceNanos() < OrderRules.PATIENCE_NANOS)
                     .map(ScanQueue.Queued::closing)
@@ -71,7 +72,6 @@ public final class UnscannedFiles {
         return firstBesideBulkCopy.isBefore(change)
                 || (!progress.isWalkLong()
                         && isUnlisted(
-                                change,
                                 horizon,
                                 unlisted.computeIfAbsent(
                                         RelativePath.ROOT, root -> walk.oldestSequence(root, progress.isFinding()))));
@@ -86,28 +86,36 @@ public final class UnscannedFiles {
     ///
     /// @param own the path of the change; later versions at this path are ignored
     public boolean mayAnyPrecede(RelativePath own, Completion change, long horizon, RelativePath top) {
+        return superseded.computeIfAbsent(top, queue::superseded).isAnyBefore(change, own)
+                || mayAnyLatestPrecede(own, change, horizon, top);
+    }
+
+    /// Like [#mayAnyPrecede], but considers only the latest version of each file below `top`.
+    public boolean mayAnyLatestPrecede(RelativePath own, Completion change, long horizon, RelativePath top) {
         ScanQueue.Queued file = top.equals(own) ? null : queue.get(top);
         return (file != null && file.first().isBefore(change))
                 || queued.computeIfAbsent(top, queue::first).isBefore(change)
-                || repeated.computeIfAbsent(top, queue::repeated).stream()
-                        .anyMatch(one ->
-                                one.first().isBefore(change) && !one.path().equals(own))
+                || queue.firstBlocked(top).isBefore(change)
                 || isUnlisted(
-                        change,
                         horizon,
                         progress.isBlind() || change.isListed()
                                 ? unlistedByAnyScan.computeIfAbsent(top, _ -> walk.oldestSequence(new Subtree(top)))
                                 : unlisted.computeIfAbsent(top, _ -> walk.oldestSequence(top, false)));
     }
 
-    /// Returns whether the directory walk may still find a file that was completed before the change.
-    ///
-    /// There is one exception, which prevents a deadlock. If the change was found by a directory listing and the
-    /// scan queue is half full, the result is false. A full queue pauses the walk, so the change must not wait
-    /// for the walk.
-    private boolean isUnlisted(Completion change, long horizon, long walkSequence) {
-        return (!change.isListed() || queue.size() < ScanQueue.FILES_MAX / 2)
-                && walkSequence != Long.MAX_VALUE
-                && walkSequence <= horizon;
+    /// Returns whether the path itself is waiting to be read.
+    public boolean contains(RelativePath path) {
+        return queue.get(path) != null;
+    }
+
+    /// Returns whether any file below the directory is waiting to be read.
+    public boolean isAnyBelow(RelativePath directory) {
+        return queue.filesBelow(directory) > 0;
+    }
+
+    /// Returns whether the directory walk may still find a file that was completed before a change. No change waits
+    /// for a paused walk, because that would be a deadlock.
+    private boolean isUnlisted(long horizon, long walkSequence) {
+        return !isWalkPaused && walkSequence != Long.MAX_VALUE && walkSequence <= horizon;
     }
 }

@@ -9,18 +9,25 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Traverses subtrees of the folder, visiting each directory before its children. Only the control loop uses this
 /// class.
 final class Walk {
-    static final int LISTED_MAX = 128;
+    static final int LISTED_MAX = PendingNames.DIRECTORIES_MAX;
     static final int ALL_LEVELS = Integer.MAX_VALUE;
     private static final int MADE_MAX = 4096;
+    /// The estimated heap bytes of a queued visit without its path, and of a path in a [SequenceTree].
+    private static final int VISIT_BYTES = 128;
+
+    private static final int INDEXED_BYTES = 168;
 
     /// A path to scan.
     ///
@@ -46,7 +53,9 @@ final class Walk {
             RelativePath path = directory.path();
             return path.startsWith(top)
                     ? !children.isEmpty()
-                    : top.startsWith(path) && children.hasDirectory(top.names().get(path.depth()));
+                    : top.startsWith(path)
+                            && children.hasDirectory(
+                                    top.ancestor(path.depth() + 1).name());
         }
 
         /// Returns whether `top`, or one of its ancestors, is an unvisited child of this directory and was
@@ -56,12 +65,14 @@ final class Walk {
             if (top.depth() <= path.depth() || !top.startsWith(path)) {
                 return false;
             }
-            return children.hasFile(top.names().get(path.depth()));
+            return children.hasFile(top.ancestor(path.depth() + 1).name());
         }
     }
 
     private final Set<RelativePath> made = new HashSet<>();
-    private final Deque<Visit> subtrees = new ArrayDeque<>();
+    private final SequencedSet<Visit> subtrees = new LinkedHashSet<>();
+    /// For each path, the latest element of `subtrees` that an event has caused.
+    private final Map<RelativePath, Visit> latest = new HashMap<>();
     /// The reasons (such as an event or a rescan) for which a scan of the whole folder is already queued in
     /// `subtrees`.
     private final Set<Cause> queuedWhole = EnumSet.noneOf(Cause.class);
@@ -69,6 +80,11 @@ final class Walk {
     private final Deque<Level> open = new ArrayDeque<>();
     /// The directories that are currently being listed.
     private final List<Visit> listed = new ArrayList<>();
+    /// The visits in `subtrees` and `listed` that events have caused, and those that rescans have caused.
+    private final SequenceTree ofEvents = new SequenceTree();
+
+    private final SequenceTree ofScans = new SequenceTree();
+    private int visitBytes;
 
     /// Records that this node has created a directory and started to watch it while it was still empty.
     void made(RelativePath directory) {
@@ -93,9 +109,27 @@ final class Walk {
     /// because the visit that is already queued will also find later changes.
     void add(Visit subtree) {
         boolean isWhole = subtree.path().isRoot() && subtree.levels() == ALL_LEVELS;
-        if (!isWhole || queuedWhole.add(subtree.cause())) {
-            subtrees.addLast(subtree);
+        if ((!isWhole || queuedWhole.add(subtree.cause())) && subtrees.add(subtree)) {
+            index(subtree);
+            if (!isWhole && subtree.cause() != Cause.SCAN) {
+                latest.put(subtree.path(), subtree);
+            }
         }
+    }
+
+    private void index(Visit visit) {
+        (visit.cause() == Cause.SCAN ? ofScans : ofEvents).add(visit.path(), visit.sequence());
+        visitBytes += VISIT_BYTES + visit.path().ownHeapBytes();
+    }
+
+    private void unindex(Visit visit) {
+        (visit.cause() == Cause.SCAN ? ofScans : ofEvents).remove(visit.path(), visit.sequence());
+        visitBytes -= VISIT_BYTES + visit.path().ownHeapBytes();
+    }
+
+    /// Estimates the heap bytes of the queued visits.
+    int heapBytes() {
+        return visitBytes + INDEXED_BYTES * (ofEvents.size() + ofScans.size());
     }
 
     /// Returns the number of subtrees and directories that are queued, being listed or partly visited.
@@ -106,11 +140,23 @@ final class Walk {
     /// Records that a directory is being listed. Call [#enter] when the listing has finished.
     void list(Visit directory) {
         listed.add(directory);
+        index(directory);
+        // Each directory of a new tree has an event of its own. One listing after that event is enough.
+        Visit queued = latest.get(directory.path());
+        if (queued != null
+                && directory.cause() != Cause.SCAN
+                && directory.levels() == ALL_LEVELS
+                && directory.sequence() <= queued.sequence()) {
+            latest.remove(queued.path());
+            subtrees.remove(queued);
+            unindex(queued);
+        }
     }
 
     /// Makes the children of a listed directory the next paths to visit.
     void enter(Visit directory, PendingNames children) {
         listed.remove(directory);
+        unindex(directory);
         open.addFirst(new Level(directory, children));
     }
 
@@ -120,8 +166,8 @@ final class Walk {
 
     /// Returns whether any of the remaining visits was caused by an event.
     boolean isAfterEvent() {
-        return Stream.concat(subtrees.stream(), open.stream().map(Level::directory))
-                .anyMatch(visit -> visit.cause() != Cause.SCAN);
+        return !ofEvents.isEmpty()
+                || open.stream().anyMatch(level -> level.directory().cause() != Cause.SCAN);
     }
 
     boolean hasNext() {
@@ -135,6 +181,8 @@ final class Walk {
     Visit next() {
         if (open.isEmpty()) {
             Visit top = subtrees.removeFirst();
+            unindex(top);
+            latest.remove(top.path(), top);
             if (top.path().isRoot() && top.levels() == ALL_LEVELS) {
                 queuedWhole.remove(top.cause());
             }
@@ -164,13 +212,13 @@ final class Walk {
     ///
     /// @param areScansCounted whether to include rescans, which are not caused by an inotify event
     long oldestSequence(RelativePath top, boolean areScansCounted) {
-        Stream<Visit> whole = Stream.concat(subtrees.stream(), listed.stream())
-                .filter(visit -> visit.path().startsWith(top) || top.startsWith(visit.path()));
-        return Stream.concat(
-                        whole, open.stream().filter(level -> level.reaches(top)).map(Level::directory))
-                .filter(visit -> areScansCounted || visit.cause() != Cause.SCAN)
-                .mapToLong(Visit::sequence)
-                .min()
-                .orElse(Long.MAX_VALUE);
+        long oldest = Math.min(ofEvents.lowest(top), areScansCounted ? ofScans.lowest(top) : Long.MAX_VALUE);
+        for (Level level : open) {
+            Visit visit = level.directory();
+            if (visit.sequence() < oldest && (areScansCounted || visit.cause() != Cause.SCAN) && level.reaches(top)) {
+                oldest = visit.sequence();
+            }
+        }
+        return oldest;
     }
 }

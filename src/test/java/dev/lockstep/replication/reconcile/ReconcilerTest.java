@@ -8,6 +8,7 @@ import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.Outcome;
@@ -54,8 +55,8 @@ final class ReconcilerTest {
     private final Catalog catalog = new Catalog(new MemoryStore());
     private final FolderIndex index = new FolderIndex(new MemoryIndexStore());
     private final DirtySet dirty = new DirtySet();
-    private final Observation observation =
-            new Observation(index, dirty.files(), new HeapBounds(index.workspace(), 8192, 8192));
+    private final Observation observation = new Observation(
+            index, dirty.files(), new HeapBounds(index.workspace(), 8192, HeapBudget.LOCAL_CHANGES.bytes()));
     private final List<String> proposed = new ArrayList<>();
     private Map<String, String> tree = new TreeMap<>();
     private long logIndex;
@@ -193,7 +194,7 @@ final class ReconcilerTest {
                 new GeneratedFiles(Bytes.EMPTY),
                 _ -> false,
                 Bytes.utf8("/srv/shared"));
-        Reconciler.Scope scope = new Reconciler.Scope(part, Set.of(), dirty.entries(), false, false);
+        Reconciler.Scope scope = new Reconciler.Scope(part, Set.of(), Set.of(), dirty.entries(), false, false);
         Reconciler.Plan plan = catalog.read(view -> Reconciler.plan(view, new HashMap<>(), folder, scope));
         for (Step step : plan.steps()) {
             switch (step) {

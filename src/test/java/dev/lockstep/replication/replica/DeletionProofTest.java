@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.Stamp;
@@ -533,7 +534,9 @@ class DeletionProofTest {
     /// Makes the event queue overflow when the scan finds the path missing.
     private void loseEventsOnceMissed(String path) {
         onceMissed(path, () -> {
-            for (int i = 0; i < 20_005; i++) {
+            for (int i = 0;
+                    i < HeapBudget.EVENTS.bytes() / RelativePath.of("other").heapBytes();
+                    i++) {
                 solo.replica().hint(new Hint.Dirty(RelativePath.of("other"), Hint.Cause.DELETED));
             }
         });

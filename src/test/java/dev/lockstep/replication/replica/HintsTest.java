@@ -79,9 +79,13 @@ class HintsTest {
         for (int i = 0; i < 2 * MANY; i++) {
             assertThat(hints.add(hint(i))).isEqualTo(i == 0);
         }
-        assertThat(hints.take(MANY - 1)).hasSize(MANY - 1).startsWith(hint(0));
+        int kept = hints.size() - 33;
+        assertThat(kept)
+                .as("the hints before the request for a scan and the next 32 saves")
+                .isBetween(MANY, MANY * 5 / 4);
+        assertThat(hints.take(kept - 1)).hasSize(kept - 1).startsWith(hint(0));
         assertThat(hints.take(100))
-                .startsWith(hint(MANY - 1), new Hint.DirtySubtree(RelativePath.ROOT))
+                .startsWith(hint(kept - 1), new Hint.DirtySubtree(RelativePath.ROOT))
                 .hasSizeLessThan(50);
         assertThat(hints.take(10)).isEmpty();
     }

@@ -36,7 +36,7 @@ final class LargeFolderTest {
     private static final int WINDOW = 32;
     private static final int FILES = 10 * WINDOW;
     private static final FolderReplica.Thresholds SMALL_HEAP =
-            new FolderReplica.Thresholds(64, Duration.ofHours(1), WINDOW, WINDOW);
+            new FolderReplica.Thresholds(64, Duration.ofHours(1), WINDOW, WINDOW << 12);
 
     private final FaultyRoot.Faults faults = new FaultyRoot.Faults();
     private final List<String> paths = PeerFiles.paths("uploads", FILES, 20);
@@ -68,6 +68,19 @@ final class LargeFolderTest {
         assertThat(solo.files().values()).containsExactlyElementsOf(paths);
         assertThat(peer.sent()).isEqualTo(FILES);
         assertThat(peer.requests()).isLessThan(FILES / 4);
+    }
+
+    @Test
+    void oneTurnWritesOnlyAPartOfTheFilesThatAreReady() throws Exception {
+        solo.start();
+        IntStream.range(0, WINDOW).forEach(i -> solo.peerCreates("file" + i, "text " + i));
+        solo.aroundTurn = turn -> {
+            long before = solo.index.entries();
+            turn.run();
+            assertThat(solo.index.entries() - before).isLessThan(WINDOW / 4);
+        };
+        solo.turn();
+        assertThat(solo.files()).hasSize(WINDOW);
     }
 
     @Test

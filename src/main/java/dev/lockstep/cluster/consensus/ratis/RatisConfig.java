@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.consensus.ratis;
 
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Member;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +30,7 @@ public record RatisConfig(
         int silenceMillis) {
     public static final long SNAPSHOT_TRIGGER_ENTRIES = 20_000;
     public static final long SNAPSHOT_BYTES_MIN = 64 << 20;
-    public static final int SEGMENT_BYTES_MAX = 4 << 20;
+    public static final int SEGMENT_BYTES_MAX = HeapBudget.LOG_CACHE.bytes() / 3;
     /// The default minimum election timeout. With a shorter timeout, nodes on small machines lose the leadership
     /// under load.
     public static final int SILENCE_MILLIS = 500;

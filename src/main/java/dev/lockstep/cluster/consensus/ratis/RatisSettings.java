@@ -1,6 +1,7 @@
 package dev.lockstep.cluster.consensus.ratis;
 
 import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotSender;
 import java.nio.file.Path;
@@ -76,7 +77,8 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setPreallocatedSize(
                 properties, SizeInBytes.valueOf(Math.min(64 << 10, config.segmentBytesMax())));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
-        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));
+        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(
+                properties, SizeInBytes.valueOf(HeapBudget.LOG_CACHE.bytes() / 3 * 2L));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(Limits.LOG_BUFFER_BYTES_MAX));
         RaftServerConfigKeys.Log.setQueueElementLimit(properties, 4096);
         RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf(Limits.LOG_QUEUE_BYTES_MAX));

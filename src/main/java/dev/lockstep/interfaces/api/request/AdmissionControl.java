@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.api.request;
 
+import dev.lockstep.base.model.HeapBudget;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -16,7 +17,7 @@ public final class AdmissionControl {
     /// The estimated heap usage of a parsed path or JSON document, as a multiple of the length of its text.
     public static final int PARSED = 32;
 
-    private static final int BYTES_MAX = 32 << 20;
+    private static final int BYTES_MAX = HeapBudget.REQUESTS.bytes();
     /// Guests (unprivileged local users) and mirrors may use only three quarters of the heap limit. The rest is
     /// reserved for administrators and for other clients with credentials.
     private static final int GUEST_BYTES_MAX = BYTES_MAX / 4 * 3;

@@ -3,6 +3,7 @@ package dev.lockstep.replication.replica.core;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
@@ -11,6 +12,8 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.replication.order.OrderedDirectories;
 import dev.lockstep.replication.scan.observed.FolderRules;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,15 +23,17 @@ import org.jspecify.annotations.Nullable;
 /// Looks up the catalog paths of entries, and the ordered directories that contain them. The results are cached
 /// until the next commit. Only the control loop uses this class.
 public final class AgreedPaths {
-    private static final int CACHED_MAX = 8192;
+    private static final int CACHED_BYTES_MAX = HeapBudget.DIRECTORY_CACHES.bytes() / 3;
+    private static final int DIRECTORY_BYTES = 80;
 
     private final Catalog catalog;
     private final FolderIndex index;
     private final ContentStore contents;
 
     private final OrderedDirectories<EntryId> ordered;
-    private final Map<EntryId, Optional<RelativePath>> directories = new HashMap<>();
+    private final Map<EntryId, RelativePath> directories = new HashMap<>();
     private final Map<RelativePath, Boolean> existing = new HashMap<>();
+    private int cachedBytes;
     private long logIndex = -1;
 
     /// The committed version of the file `.lockstepordered`, if its content is in memory. The committed list of
@@ -60,11 +65,12 @@ public final class AgreedPaths {
     }
 
     private void update() {
-        if (logIndex == catalog.appliedIndex() && directories.size() < CACHED_MAX) {
+        if (logIndex == catalog.appliedIndex() && cachedBytes < CACHED_BYTES_MAX) {
             return;
         }
         logIndex = catalog.appliedIndex();
         directories.clear();
+        cachedBytes = 0;
         existing.clear();
         ordered.forget();
         Optional<Content> list = catalog.read(
@@ -82,9 +88,33 @@ public final class AgreedPaths {
     /// Returns the path of an entry, or empty if its directory has been deleted in the meantime.
     public Optional<RelativePath> of(Entry entry) {
         update();
-        return directories
-                .computeIfAbsent(entry.parent(), parent -> catalog.read(view -> Optional.ofNullable(view.path(parent))))
-                .map(directory -> directory.child(entry.name()));
+        return directory(entry.parent()).map(directory -> directory.child(entry.name()));
+    }
+
+    /// Returns the path of a directory, built on the cached path of its nearest known ancestor.
+    private Optional<RelativePath> directory(EntryId id) {
+        RelativePath known = id.equals(EntryId.ROOT) ? RelativePath.ROOT : directories.get(id);
+        return known != null ? Optional.of(known) : catalog.read(view -> lookUp(view, id));
+    }
+
+    private Optional<RelativePath> lookUp(Catalog.View view, EntryId id) {
+        Deque<Entry> unknown = new ArrayDeque<>();
+        EntryId at = id;
+        while (!at.equals(EntryId.ROOT) && !directories.containsKey(at)) {
+            Entry entry = view.entry(at);
+            if (entry == null) {
+                return Optional.empty();
+            }
+            unknown.push(entry);
+            at = entry.parent();
+        }
+        RelativePath path = directories.getOrDefault(at, RelativePath.ROOT);
+        for (Entry entry : unknown) {
+            path = path.child(entry.name());
+            directories.put(entry.id(), path);
+            cachedBytes += DIRECTORY_BYTES + path.ownHeapBytes();
+        }
+        return Optional.of(path);
     }
 
     /// Returns the ordered directory that contains the path. Returns empty if that directory was deleted from the

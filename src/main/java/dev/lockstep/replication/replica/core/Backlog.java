@@ -4,6 +4,7 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.cluster.catalog.Applied;
 import dev.lockstep.cluster.catalog.Catalog;
@@ -12,6 +13,7 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.SpillingSet;
+import dev.lockstep.replication.reconcile.Disk;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.ProposedFiles;
 import dev.lockstep.replication.reconcile.Reconciler;
@@ -40,9 +42,12 @@ import org.jspecify.annotations.Nullable;
 /// entries are stored on disk, see [DeferredEntries]. The list of missing files is also stored on disk until
 /// their deletions can be proposed.
 public final class Backlog {
+    /// The estimated memory that one committed change occupies until it is written to the folder, excluding the
+    /// file content.
+    public static final int ENTRY_BYTES = 1024;
     /// The maximum number of committed changes that may wait for the control loop. Beyond this number, applying
     /// the Raft log blocks.
-    public static final int ADMITTED_CHANGES_MAX = 8192;
+    public static final int ADMITTED_CHANGES_MAX = HeapBudget.COMMITS.bytes() / ENTRY_BYTES;
 
     private final Catalog catalog;
     private final FolderIndex index;
@@ -363,14 +368,16 @@ public final class Backlog {
     /// Returns the input of the next reconciliation plan.
     ///
     /// @param held the files whose rename or deletion has to wait, see [Reconciler.Scope]
+    /// @param due the missing files whose deletion cannot wait for the end of the scan
     /// @param isPaused selects the entries that the plan has to skip
-    public Reconciler.Scope next(Set<Inode> held, Predicate<EntryId> isPaused) {
+    public Reconciler.Scope next(Set<Inode> held, Set<Inode> due, Predicate<EntryId> isPaused) {
         NavigableSet<EntryId> entries = dirty.entries().stream()
                 .filter(id -> !isLeftOut(id, isPaused))
                 .collect(Collectors.toCollection(TreeSet::new));
         return new Reconciler.Scope(
                 new DirtySet(entries, dirty.files()),
                 held,
+                due,
                 dirty.entries(),
                 deferred.isAnyAwaited(),
                 !missed.isEmpty() && observation.isComplete());
@@ -384,16 +391,17 @@ public final class Backlog {
     /// scan is in progress, or if there are too many files for one reconciliation plan.
     public void postponeMissing() {
         boolean isFull = dirty.files().size() > 2 * windowMax + observation.items();
+        boolean isLong = observation.pressure() != Disk.Pressure.NONE;
         if (isFull || !observation.isComplete()) {
             dirty.files().removeIf(file -> {
                 IndexRecord record = observation.isMissing(file) ? index.record(file) : null;
                 boolean isPostponed = record != null
-                        && (isFull || !record.content().isDirectory())
+                        && (isFull || isLong || !record.content().isDirectory())
                         && observation.at(record.diskName()) == null;
                 if (isPostponed) {
                     missed.add(file);
                 }
-                if (record != null && isPostponed && isFull) {
+                if (record != null && isPostponed && (isFull || isLong)) {
                     deleting(record);
                 }
                 return isPostponed;

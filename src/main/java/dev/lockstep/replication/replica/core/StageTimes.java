@@ -1,5 +1,6 @@
 package dev.lockstep.replication.replica.core;
 
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.Inode;
 import java.util.ArrayDeque;
@@ -25,7 +26,10 @@ public final class StageTimes {
             0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 60.0, Double.POSITIVE_INFINITY);
 
     private static final double NANOS = 1e9;
-    private static final int RECENT_MAX = 6144;
+    /// The estimated heap bytes of a [Recent], without its path.
+    private static final int RECENT_BYTES = 64;
+    /// The estimated heap bytes of the index record from which a path is looked up.
+    private static final int LOOKUP_BYTES = 512;
 
     /// The time from when a program closes a file until this node has read the file.
     public final Stage read = new Stage("read");
@@ -41,13 +45,15 @@ public final class StageTimes {
     private final LongSupplier clock;
     private final LongestTask longestTask;
     private final Deque<Recent> recent = new ArrayDeque<>();
+    private int recentBytes;
 
     /// For each file with a pending proposal, the time at which its change was proposed.
     private final Map<Inode, Long> proposedNanos = new HashMap<>();
 
     /// @param path supplies the file's path, or null if the file was deleted. The path is looked up only when
     ///     [#of] is called
-    private record Recent(Supplier<@Nullable RelativePath> path, String stage, long endedNanos, long tookNanos) {}
+    private record Recent(
+            Supplier<@Nullable RelativePath> path, String stage, long endedNanos, long tookNanos, int heapBytes) {}
 
     /// A stage that a recent edit has completed.
     public record Passed(String stage, long agoNanos, long tookNanos) {}
@@ -78,7 +84,7 @@ public final class StageTimes {
     /// Records that a file's change has stopped waiting and is being proposed. This ends the stage `queued`, and
     /// starts the timer for the next stage.
     public void proposed(Inode file, RelativePath path, long queuedNanos) {
-        queued.ended(() -> path, queuedNanos);
+        queued.ended(path, queuedNanos);
         proposedNanos.put(file, clock.getAsLong());
     }
 
@@ -112,12 +118,21 @@ public final class StageTimes {
         ///
         /// @param path supplies the current path of the edited file
         public void ended(Supplier<@Nullable RelativePath> path, long begunNanos) {
+            ended(path, LOOKUP_BYTES, begunNanos);
+        }
+
+        public void ended(RelativePath path, long begunNanos) {
+            ended(() -> path, path.heapBytes(), begunNanos);
+        }
+
+        private void ended(Supplier<@Nullable RelativePath> path, int pathBytes, long begunNanos) {
             long now = clock.getAsLong();
             long took = now - begunNanos;
-            if (recent.size() == RECENT_MAX) {
-                recent.removeFirst();
+            recent.addLast(new Recent(path, name, now, took, RECENT_BYTES + pathBytes));
+            recentBytes += RECENT_BYTES + pathBytes;
+            while (recentBytes > HeapBudget.EDIT_TRACES.bytes()) {
+                recentBytes -= recent.removeFirst().heapBytes();
             }
-            recent.addLast(new Recent(path, name, now, took));
             int bucket = 0;
             while (took / NANOS > SECONDS.get(bucket)) {
                 bucket++;

@@ -5,6 +5,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.OperationId;
 import dev.lockstep.cluster.catalog.Applied;
@@ -34,11 +35,9 @@ import org.slf4j.LoggerFactory;
 /// folder, because the file contents of the pending commits are held in memory. Other threads call [#applied] and
 /// [#close], and only the control loop calls the remaining methods.
 public final class CommitIntake {
-    /// The estimated memory that one committed change occupies until it is written to the folder, excluding the
-    /// file content.
-    private static final int BYTES_EACH = 1024;
-
-    private static final int BYTES_MAX = Backlog.ADMITTED_CHANGES_MAX * BYTES_EACH;
+    private static final int BYTES_MAX = HeapBudget.COMMITS.bytes();
+    /// The maximum number of new or changed entries between two plans, so that one plan can write them all.
+    private static final int WRITES_MAX = 1024;
 
     private static final Logger log = LoggerFactory.getLogger(CommitIntake.class);
 
@@ -79,9 +78,13 @@ public final class CommitIntake {
         if (isClosed) {
             return;
         }
-        int bytes = BYTES_EACH * (1 + applied.touched().size())
+        int bytes = Backlog.ENTRY_BYTES * (1 + applied.touched().size())
                 + applied.contents().values().stream().mapToInt(Bytes::size).sum();
-        int permits = Math.min(bytes, BYTES_MAX);
+        int permits = Math.clamp(
+                Math.max(
+                        bytes, (long) BYTES_MAX / WRITES_MAX * applied.entries().size()),
+                0,
+                BYTES_MAX);
         applied.contents().forEach((digest, content) -> contents.inline().add(digest, content, applied.logIndex()));
         loop.execute(() -> {
             take(applied);

@@ -3,6 +3,7 @@ package dev.lockstep.replication.replica.inbound;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.Staging;
@@ -37,7 +38,7 @@ final class Fetches {
     private static final int WAITING_MAX = 8192;
     /// The maximum total size of the small files that are being downloaded, or have arrived since the last
     /// reconciliation plan.
-    private static final int SMALL_BYTES_MAX = 4 << 20;
+    private static final int SMALL_BYTES_MAX = HeapBudget.DOWNLOADS.bytes();
     private static final String NOBODY =
             "no server has the content of this file; save it again, restore an older version, or delete it";
     private static final Logger log = LoggerFactory.getLogger(Fetches.class);

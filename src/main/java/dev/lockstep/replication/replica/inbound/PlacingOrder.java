@@ -172,6 +172,10 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             this.changes = new RemoteChanges(trees, plan, PlacingOrder.this, begunNanos);
         }
 
+        long elapsedNanos() {
+            return clock.getAsLong() - begunNanos;
+        }
+
         /// Adds a step that changes the folder.
         ///
         /// @return false if the step is not subject to ordering, in which case the caller runs it immediately

@@ -34,6 +34,13 @@ import java.util.function.Predicate;
 /// Runs the steps of a reconciliation plan that change the folder or the folder index. Also requests a new plan
 /// when failed steps are due for a retry. Only the control loop uses this class.
 public final class Steps implements TurnTaker {
+    /// One plan writes at most this fraction of the entries that the backlog keeps in memory.
+    private static final int PLANS_PER_WINDOW = 6;
+    /// On a slow disk or a busy machine, a plan also stops writing after this time.
+    private static final long WRITING_NANOS_MAX = 1_000_000_000L;
+    /// The time limit applies only after this many writes, so that a plan is always worth its cost.
+    private static final int WRITES_MIN = 256;
+
     private final FolderIndex index;
     private final Observation observation;
     private final Backlog backlog;
@@ -47,6 +54,7 @@ public final class Steps implements TurnTaker {
 
     private long replacedDirectories;
     private long restNanos;
+    private boolean isBehind;
 
     /// The settings for two optimizations: not listing a directory that was just created, and removing a large
     /// directory with one rename.
@@ -94,11 +102,17 @@ public final class Steps implements TurnTaker {
     /// @return whether another plan may find more steps
     public boolean run(Reconciler.Plan plan, DirtySet dirty) {
         retries.beginPlan();
+        isBehind = false;
         Placing placing = new Placing(order.pass(plan), dirty);
         plan.steps().forEach(placing::add);
         boolean isAny = placing.run();
         index.write();
-        return isAny;
+        return isAny || isBehind;
+    }
+
+    /// Returns whether the last plan had more files to write than one turn of the control loop may take.
+    public boolean isBehind() {
+        return isBehind;
     }
 
     /// Runs the steps of one reconciliation plan in the order that the ordering rules require.
@@ -111,10 +125,13 @@ public final class Steps implements TurnTaker {
         /// Only removals in ordered directories run earlier, in commit order.
         private final List<Step> removals = new ArrayList<>();
 
+        private final Set<DiskName> usedNames = new HashSet<>();
         private final Set<Inode> kept = new HashSet<>();
         private final Set<Inode> removed = new HashSet<>();
         private boolean isAny;
         private boolean hasChangedNames;
+        private int writes;
+        private boolean isExhausted;
 
         private Placing(PlacingOrder.Pass pass, DirtySet dirty) {
             this.pass = pass;
@@ -122,6 +139,9 @@ public final class Steps implements TurnTaker {
         }
 
         private void add(Step step) {
+            if (step instanceof Step.OnItem one) {
+                usedNames.add(one.item().diskName());
+            }
             if (step instanceof Step.RemoveTree tree) {
                 tree.steps().forEach(pass::add);
                 removals.add(tree);
@@ -133,8 +153,30 @@ public final class Steps implements TurnTaker {
             }
         }
 
+        /// Returns whether the step has to wait for the next plan. A step whose name was freed by this plan never
+        /// waits, because the name would be missing in the meantime.
+        private boolean isLeftForNextPlan(Step step) {
+            boolean isLeft = isExhausted
+                    && (step instanceof Step.Replace
+                            || (step instanceof Step.Create create && !usedNames.contains(create.to())));
+            if (isLeft) {
+                isBehind = true;
+                retries.hold(RetryKey.of(step));
+            }
+            return isLeft;
+        }
+
+        private void countWrite() {
+            writes++;
+            isExhausted = writes * PLANS_PER_WINDOW >= backlog.windowMax()
+                    || (writes >= WRITES_MIN && pass.elapsedNanos() > WRITING_NANOS_MAX);
+        }
+
         private void runUnordered(Step step) {
-            boolean isDone = Steps.this.run(step, dirty);
+            boolean isDone = !isLeftForNextPlan(step) && Steps.this.run(step, dirty);
+            if (isDone && step instanceof Step.Create) {
+                countWrite();
+            }
             isAny |= isDone;
             hasChangedNames |= isDone;
         }
@@ -152,7 +194,7 @@ public final class Steps implements TurnTaker {
             }
             reveal();
             removals.forEach(this::remove);
-            return pass.end(!hasChangedNames) || isAny;
+            return pass.end(!hasChangedNames && !isBehind) || isAny;
         }
 
         private void hold(PendingChange<RemoteChanges.Lacking> change) {
@@ -189,7 +231,13 @@ public final class Steps implements TurnTaker {
                         step,
                         wasChanged && !retries.isExplained(key) ? HoldReason.LOCAL_CHANGE : retries.obstacle(key));
             }
+            if (isLeftForNextPlan(step)) {
+                return Optional.of(HoldReason.NEXT_PLAN);
+            }
             StepResult result = execute(step, change.ordered().isPresent());
+            if (result instanceof StepResult.Done) {
+                countWrite();
+            }
             return switch (result) {
                 case StepResult.Done() ->
                     pass.needsAnotherStep(change.subject()) ? Optional.of(HoldReason.NOT_PLANNED) : Optional.empty();
@@ -312,6 +360,8 @@ public final class Steps implements TurnTaker {
             if (record.content().isDirectory()) {
                 missBelow(instead);
                 replacedDirectories++;
+                // The new files in the directory may have become edits.
+                backlog.rest(Set.of());
             }
             index.replace(instead, record);
             observation.refresh(instead);

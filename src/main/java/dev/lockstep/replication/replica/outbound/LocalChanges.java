@@ -67,6 +67,8 @@ public final class LocalChanges {
     /// The sequence number of the latest inotify event at the last time that [#survey] ran on a fully scanned
     /// folder. Every change that was not found then was made after this event.
     private long completeSequence;
+    /// The ordered directories whose changes form no batches until the scan is complete.
+    private final Set<RelativePath> split = new HashSet<>();
 
     /// A change that was detected without an inotify close event. Its position among the other changes is certain
     /// only after the inotify queue has been drained.
@@ -91,8 +93,15 @@ public final class LocalChanges {
         return order;
     }
 
+    boolean split(RelativePath orderedDirectory) {
+        return split.add(orderedDirectory);
+    }
+
     /// Collects all pending local changes. The result is valid until the scan compares another path.
     Survey survey(long nowNanos) {
+        if (observation.isComplete()) {
+            split.clear();
+        }
         return new Survey(nowNanos);
     }
 
@@ -100,6 +109,7 @@ public final class LocalChanges {
     final class Survey {
         private final long nowNanos;
         private final UnscannedFiles unscanned = order.unscanned();
+        private final EarlyNames early = new EarlyNames(index, observation, order, unscanned);
         private final Map<Inode, Noticed> before = noticed;
         private final Map<Inode, ClosedFile> closed = new LinkedHashMap<>();
         private final Map<Inode, Optional<RelativePath>> directories = new HashMap<>();
@@ -107,6 +117,7 @@ public final class LocalChanges {
         private final SequencedMap<Inode, PendingChange<Inode>> changes = new LinkedHashMap<>();
         private final Map<Inode, Long> inProgress = new HashMap<>();
         private final Set<Inode> withoutContent = new HashSet<>();
+        private final Set<Inode> dueDeletions = new HashSet<>();
         private final OrderedEvents events;
         private long drain;
 
@@ -132,8 +143,21 @@ public final class LocalChanges {
         /// were deleted or renamed before this node could read them.
         List<PendingChange<Inode>> changes() {
             List<PendingChange<Inode>> all = new ArrayList<>(changes.values());
-            all.addAll(events.skipped());
+            events.skipped().stream().filter(change -> !isSplit(change)).forEach(all::add);
+            all.replaceAll(change -> isSplit(change)
+                    ? change.with(change.span()
+                            .between(change.span().last(), change.span().last()))
+                    : change);
             return all;
+        }
+
+        private boolean isSplit(PendingChange<Inode> change) {
+            return !split.isEmpty() && change.ordered().filter(split::contains).isPresent();
+        }
+
+        /// Returns whether other changes wait for the deletion of the file, so that it cannot wait for the scan.
+        boolean isDeletionDue(Inode file) {
+            return dueDeletions.contains(file);
         }
 
         OrderedEvents events() {
@@ -167,6 +191,10 @@ public final class LocalChanges {
                 RelativePath path = known != null && isAt(item, known.path()) ? known.path() : path(item.diskName());
                 if (path != null) {
                     changes.put(file, describe(item, record, path));
+                }
+                IndexRecord replaced = observation.areNamesDue() ? index.at(item.diskName()) : null;
+                if (replaced != null && observation.isLost(replaced.inode())) {
+                    add(replaced.inode(), false);
                 }
             }
         }
@@ -222,6 +250,9 @@ public final class LocalChanges {
                     new PendingChange<>(item.inode(), kind, place, span(timing, kind, pace), pace, Optional.empty());
             Optional<HoldReason> reason = ofContent(change, item, record);
             reason = reason.isPresent() ? reason : ofPosition(change, timing);
+            if (reason.isEmpty() && record != null && early.isRenameIncomplete(item, record, ordered.isPresent())) {
+                reason = Optional.of(HoldReason.UNSCANNED);
+            }
             return reason.isPresent() ? change.heldBy(reason.get()) : change;
         }
 
@@ -291,14 +322,18 @@ public final class LocalChanges {
         // --- deletions ---
 
         /// Adds the deletion of a missing file. Outside ordered directories, the deletion is omitted until the
-        /// scan is complete. It could not be proposed earlier anyway, and no other change waits for it.
+        /// scan is complete. No other change waits for it, unless that change needs its name.
         private void addDeletion(IndexRecord record) {
             Optional<OrderedEvents.Seen> seen = events.of(record.inode());
             RelativePath path = path(record.diskName());
             Optional<RelativePath> ordered = seen.map(OrderedEvents.Seen::directory)
                     .or(() -> path == null ? Optional.empty() : order.names().orderedAbove(path));
-            if (path == null || (ordered.isEmpty() && !observation.isComplete())) {
+            boolean isDue = observation.areNamesDue() && early.isDeletionDue(record, ordered.isPresent());
+            if (path == null || (ordered.isEmpty() && !observation.isComplete() && !isDue)) {
                 return;
+            }
+            if (isDue) {
+                dueDeletions.add(record.inode());
             }
             ChangeKind kind = isRetaken(record) || LockFiles.isLock(path.name(), record.content())
                     ? ChangeKind.OTHER
@@ -318,6 +353,9 @@ public final class LocalChanges {
                     Optional.empty());
             Optional<HoldReason> reason =
                     proposals.isAnyEarlier() ? Optional.of(HoldReason.EARLIER_RUN) : ofPosition(change, timing);
+            if (reason.isEmpty() && early.hurrySuccessor(path)) {
+                reason = Optional.of(HoldReason.UNSCANNED);
+            }
             changes.put(record.inode(), reason.map(change::heldBy).orElse(change));
         }
 
@@ -405,8 +443,9 @@ public final class LocalChanges {
                 return Optional.of(HoldReason.UNCONFIRMED);
             }
             long horizon = timing.horizon().orElse(Long.MAX_VALUE);
-            Predicate<RelativePath> mayPrecede =
-                    top -> unscanned.mayAnyPrecede(change.path(), timing.last(), horizon, top);
+            Predicate<RelativePath> mayPrecede = top -> isSplit(change)
+                    ? unscanned.mayAnyLatestPrecede(change.path(), timing.last(), horizon, top)
+                    : unscanned.mayAnyPrecede(change.path(), timing.last(), horizon, top);
             boolean isBehind = change.ordered().filter(mayPrecede).isPresent()
                     || (change.kind() == ChangeKind.SYMLINK
                             && change.place().target().filter(mayPrecede).isPresent())

@@ -18,13 +18,11 @@ import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A snapshot of the inotify events in ordered directories, matched with the files that they refer to.
@@ -36,6 +34,8 @@ final class OrderedEvents {
     /// The maximum number of inotify events per directory in one snapshot. Further events wait for the next
     /// snapshot.
     private static final int AT_ONCE = 2048;
+    /// The limit for each further directory once the snapshot has twice that many events.
+    private static final int FEW = 16;
 
     private final NameEvents names;
     private final Scans scans;
@@ -66,15 +66,14 @@ final class OrderedEvents {
         this.observation = observation;
         this.index = index;
         this.undecided = undecided;
-        names.byDirectory().forEach((directory, events) -> {
-            Iterator<Event> next = events.iterator();
-            for (int i = 0; i < AT_ONCE && next.hasNext(); i++) {
-                match(directory, next.next());
+        for (RelativePath directory : names.directories()) {
+            int limit = skipped.size() < 2 * AT_ONCE ? AT_ONCE : FEW;
+            List<Event> events = names.oldest(directory, limit + 1);
+            events.stream().limit(limit).forEach(event -> match(directory, event));
+            if (events.size() > limit) {
+                skipped.add(skipped(directory, events.getLast()).heldBy(HoldReason.UNSCANNED));
             }
-            if (next.hasNext()) {
-                skipped.add(skipped(directory, next.next()).heldBy(HoldReason.UNSCANNED));
-            }
-        });
+        }
     }
 
     private void match(RelativePath directory, Event event) {
@@ -159,7 +158,7 @@ final class OrderedEvents {
                     directory,
                     events.stream()
                             .filter(event -> event.last().isBefore(first))
-                            .collect(Collectors.toSet()));
+                            .toList());
         });
     }
 }

@@ -27,6 +27,7 @@ import dev.lockstep.replication.scan.ClosedFile;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +77,10 @@ public final class ProposalGate implements TurnTaker {
     private List<ProposalRound.HeldChange> held = List.of();
     private OptionalLong nextNanos = OptionalLong.empty();
     private boolean isCrowded;
+    private long wastedNanos;
+
+    /// What the next reconciliation plan has to postpone, and what it has to include. See [Reconciler.Scope].
+    public record Preselection(Set<Inode> held, Set<Inode> due) {}
 
     /// The result of evaluating the ordering rules before reconciliation.
     private static final class Selection {
@@ -90,6 +97,7 @@ public final class ProposalGate implements TurnTaker {
         /// [PlannedChanges].
         private final DirectoriesAbove<Long> deletions = new DirectoriesAbove<>();
 
+        private final Set<Inode> due = new LinkedHashSet<>();
         private long tookNanos;
 
         private Selection(LocalChanges.Survey survey) {
@@ -134,18 +142,37 @@ public final class ProposalGate implements TurnTaker {
         return isCrowded;
     }
 
+    /// Returns the part of the last evaluation's duration that was spent on changes that are waiting for the scan.
+    public long wastedNanos() {
+        return wastedNanos;
+    }
+
     /// Returns the local changes that are currently held back, in order.
     public Stream<ProposalRound.HeldChange> held() {
         return held.stream().filter(one -> one.change().kind() != ChangeKind.SKIPPED);
+    }
+
+    /// Lets the changes of the ordered directory with the most held-back changes proceed one by one until the scan is
+    /// complete. Call this if the changes that belong together do not fit into memory.
+    ///
+    /// @return false if there is no such directory, or if its changes are split already
+    public boolean splitLargestBatch() {
+        return held()
+                .flatMap(one -> one.change().ordered().stream())
+                .collect(Collectors.groupingBy(directory -> directory, TreeMap::new, Collectors.counting()))
+                .entrySet()
+                .stream()
+                .filter(directory -> 4 * directory.getValue() >= observation.items())
+                .max(Map.Entry.comparingByValue())
+                .map(largest -> changes.split(largest.getKey()))
+                .orElse(false);
     }
 
     // --- before a plan ---
 
     /// Evaluates the ordering rules before reconciliation. New files that would be held back anyway are excluded
     /// from the reconciliation plan.
-    ///
-    /// @return the files whose rename or deletion has to wait, see [Reconciler.Scope#held]
-    public Set<Inode> select() {
+    public Preselection select() {
         long nowNanos = times.nowNanos();
         Selection next = new Selection(changes.survey(nowNanos));
         OrderPass<Inode> pass = ProposalRound.pass(next.survey.changes(), nowNanos);
@@ -157,7 +184,7 @@ public final class ProposalGate implements TurnTaker {
             ClosedFile file = next.survey.closed(change.subject()).orElse(null);
             select(next, change, hold, file);
             if (hold != null && file != null) {
-                fresh += nowNanos - file.seenNanos() < OrderRules.PATIENCE_NANOS ? 1 : 0;
+                fresh += !file.isBesideBulkCopy() && nowNanos - file.seenNanos() < OrderRules.PATIENCE_NANOS ? 1 : 0;
                 if (change.has(HoldReason.COPYING)
                         && OrderRules.isOverdue(change, nowNanos)
                         && file.item().content() instanceof Content.File content) {
@@ -172,7 +199,7 @@ public final class ProposalGate implements TurnTaker {
         isCrowded = fresh >= CROWD;
         next.tookNanos = times.nowNanos() - nowNanos;
         selection = next;
-        return next.held;
+        return new Preselection(next.held, next.due);
     }
 
     private void select(
@@ -186,6 +213,9 @@ public final class ProposalGate implements TurnTaker {
             return;
         }
         if (hold == null) {
+            if (next.survey.isDeletionDue(change.subject())) {
+                next.due.add(change.subject());
+            }
             if (file == null && change.ordered().isPresent() && !proposals.isFull()) {
                 // If very many files are missing, one reconciliation plan covers only some of them. Make sure
                 // that the next plan covers this file.
@@ -311,10 +341,15 @@ public final class ProposalGate implements TurnTaker {
         held = round.held();
         Set<Inode> withoutStep = new HashSet<>();
         boolean isAnyUnconfirmed = false;
+        int unscanned = 0;
         for (ProposalRound.HeldChange one : held) {
             Inode file = one.change().subject();
             HoldReason cause = one.hold().cause().reason();
             isAnyUnconfirmed |= cause == HoldReason.UNCONFIRMED;
+            unscanned +=
+                    cause == HoldReason.UNSCANNED || cause == HoldReason.UNCONFIRMED || cause == HoldReason.NOT_PLANNED
+                            ? 1
+                            : 0;
             boolean wasLeftOut = selected.resting.contains(file) || selected.held.contains(file);
             if (cause.meansNoStep()
                     && !wasLeftOut
@@ -331,6 +366,11 @@ public final class ProposalGate implements TurnTaker {
         backlog.planIf(
                 unplanned.update(withoutStep, observation.isComplete(), isFinal && !isAnyUnconfirmed, begunNanos));
         long nowNanos = times.nowNanos();
+        wastedNanos = unscanned < CROWD / 4
+                ? 0
+                : (selected.tookNanos + nowNanos - begunNanos)
+                        * unscanned
+                        / Math.max(unscanned, round.pending().size());
         long waitNanos = Math.min(PASS_NANOS_MAX, round.retryAt().orElse(nowNanos + PASS_NANOS_MAX) - nowNanos);
         nextNanos = held.isEmpty()
                 ? OptionalLong.empty()

@@ -12,7 +12,7 @@
 ///    open for writing is debounced until it has been quiet for 200 ms, for at most 2 s. A new file that is still
 ///    open waits until it has been quiet for 20 s, for at most 60 s. If the event was lost, the change waits for
 ///    the next full scan.
-/// 2. **Read.** `Scanning` pauses the scan while too many changes are waiting to be proposed or committed
+/// 2. **Read.** `Scanning` leaves files unread while too many changes are waiting to be proposed or committed
 ///    (backpressure). A large file is read in the background (`UNREAD`). `ChangingFiles` backs off from a file
 ///    that changes faster than it can be read.
 /// 3. **Plan.** `Planning` makes no reconciliation plan until `FirstTurn` has started the work on the folder.

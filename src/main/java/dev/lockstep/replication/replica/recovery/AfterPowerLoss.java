@@ -22,6 +22,7 @@ import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.index.SpillingSet;
 import dev.lockstep.replication.materialize.Locations;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
@@ -102,7 +103,7 @@ public final class AfterPowerLoss {
 
     private final Set<Item> settled = new HashSet<>();
     /// The changed files that [#settle] has found on disk.
-    private final Set<Inode> present = new HashSet<>();
+    private final SpillingSet<Inode> present;
 
     private boolean hasSettledOnce;
     private boolean isReading;
@@ -145,6 +146,7 @@ public final class AfterPowerLoss {
         this.catalog = trees.catalog();
         this.index = trees.index();
         this.observation = trees.observation();
+        this.present = observation.bounds().inodes();
         this.folder = stores.root();
         this.locations = trees.locations();
         this.contents = stores.contents();
@@ -308,6 +310,21 @@ public final class AfterPowerLoss {
             }
         }
         hasSettledOnce = true;
+    }
+
+    boolean isReading() {
+        return isReading;
+    }
+
+    /// Forgets the files that no longer differ from the folder index, to make space for the next batch.
+    void endBatch() {
+        read.removeIf(file -> !observation.isDiffering(file));
+        diagnoses.keySet().removeIf(item -> !read.contains(item.inode()));
+        settled.retainAll(diagnoses.keySet());
+    }
+
+    void end() {
+        present.clear();
     }
 
     /// Recreates the old revisions of appended files in the history, in case the power loss has destroyed them.

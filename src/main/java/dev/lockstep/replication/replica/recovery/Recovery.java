@@ -93,6 +93,12 @@ public final class Recovery implements TurnTaker {
         return afterPowerLoss == null;
     }
 
+    /// Returns whether a worker is examining files that a power loss may have damaged.
+    public boolean isExamining() {
+        AfterPowerLoss loss = afterPowerLoss;
+        return loss != null && loss.isReading();
+    }
+
     /// Runs a task when [#isDone] becomes true. Call this only while [#isDone] is false.
     public void whenDone(Runnable task) {
         var _ = done.thenRun(task);
@@ -126,18 +132,25 @@ public final class Recovery implements TurnTaker {
     }
 
     /// Marks the files that a power loss has damaged as outdated, so that reconciliation replaces them.
+    /// @param isScanned false if more files will be read once the scanned ones have left the memory
     ///
     /// @return false while files are still being examined. Reconciliation must not run during that time
-    public boolean markDamaged(long nowNanos) {
+    public boolean markDamaged(boolean isScanned, long nowNanos) {
         AfterPowerLoss loss = Objects.requireNonNull(afterPowerLoss);
         if (loss.readInBackground(dirty, background)) {
             return false;
         }
         loss.settle(dirty);
+        if (!isScanned) {
+            loss.endBatch();
+            endsNanos = nowNanos + NANOS_MAX;
+            return true;
+        }
         // Finish when the scan is done, or after a timeout. The timeout is needed because a file may be
         // unreadable or may never stop changing.
         if (scans.size() == 0 || nowNanos - endsNanos > 0) {
             loss.restoreBeginnings();
+            loss.end();
             damaged.addAll(dirty.entries());
             // A file without a catalog entry uses the id of the root directory as a placeholder.
             damaged.remove(EntryId.ROOT);

@@ -50,6 +50,10 @@ public final class FolderScanner {
 
     private static final int LARGE_AT_ONCE_MAX = 8;
     private static final int LEFT_BEHIND_MAX = 1_000;
+    /// The other names of a file with more hard links than this are checked only once for each change of the file.
+    private static final int FEW_LINKS = 8;
+
+    private static final int LINKED_MAX = 1024;
     private static final Content UNREAD = new Content.File(Digest.of(Bytes.EMPTY), 0);
 
     /// The deleted directories that [#leaveBehind] has kept. A directory that is missing here, for example after
@@ -67,10 +71,13 @@ public final class FolderScanner {
     private final IgnoredPaths rules;
     private final StampProof proof;
     private final OpenFiles open;
+    private final PathProbe probe;
     private final ProposedFiles undecided;
     private final Consumer<RelativePath> related;
 
     private final Map<RelativePath, StableRead> readFiles = new HashMap<>();
+    /// The recent states of files with many hard links whose other names have been checked.
+    private final SequencedSet<Stamp> linked = new LinkedHashSet<>();
     /// The directories that have been found since the last call of [#begin].
     private final Map<RelativePath, Inode> directories = new HashMap<>();
 
@@ -90,6 +97,7 @@ public final class FolderScanner {
         this.open = new OpenFiles(root);
         this.undecided = folder.undecided();
         this.related = related;
+        this.probe = new PathProbe(folder, this);
     }
 
     /// The reason why a path is compared.
@@ -110,6 +118,10 @@ public final class FolderScanner {
         SCAN
     }
 
+    public PathProbe probe() {
+        return probe;
+    }
+
     public OpenFiles openFiles() {
         return open;
     }
@@ -121,6 +133,7 @@ public final class FolderScanner {
     /// Starts a round of comparisons. Within one round, each parent directory is checked only once.
     public void begin() {
         directories.clear();
+        probe.begin();
     }
 
     /// Compares one path with the folder index, and records any difference in the [Observation].
@@ -280,7 +293,7 @@ public final class FolderScanner {
     /// Returns whether the path is excluded from replication. That applies to a new ignored file, and to a new
     /// directory that contains only ignored files. An entry that is already replicated stays replicated, unless
     /// it is renamed to an ignored name.
-    private boolean isLeftOut(RelativePath path, DiskName diskName, Stamp stamp) throws IOException {
+    boolean isLeftOut(RelativePath path, DiskName diskName, Stamp stamp) throws IOException {
         if (!mayHoldOnlyIgnored(path) || index.at(diskName) != null) {
             return false;
         }
@@ -486,6 +499,12 @@ public final class FolderScanner {
     /// Schedules a scan of the other hard links of a file. When a program writes to a file, or adds or removes a
     /// link, the other links get no inotify event.
     private void compareOtherNames(Inode inode, Stamp stamp) {
+        if (stamp.links() > FEW_LINKS && !linked.add(stamp)) {
+            return;
+        }
+        if (linked.size() > LINKED_MAX) {
+            linked.removeFirst();
+        }
         for (IndexRecord other : index.names(inode)) {
             Item item = other.inode().equals(inode) ? null : observation.item(other.inode());
             RelativePath path = item == null || item.stamp().isUnchangedSince(stamp) ? null : index.path(other);
@@ -535,6 +554,15 @@ public final class FolderScanner {
         } finally {
             largeReads.release();
         }
+    }
+
+    /// Discards the scan result and the cached bytes of a file, if [Observation#unsee] allows it.
+    public boolean unsee(RelativePath path, Item item) {
+        boolean isDiscarded = observation.unsee(item);
+        if (isDiscarded) {
+            contents.forget(path);
+        }
+        return isDiscarded;
     }
 
     /// Stores the result of [#readLarge] for the next comparison of the path.

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.scan.compare;
 
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.disk.index.Codec;
 import dev.lockstep.disk.index.Cursor;
@@ -16,9 +17,17 @@ import org.jspecify.annotations.Nullable;
 /// Subdirectories are returned last, so that changed files do not have to wait until all subdirectories are
 /// scanned.
 public final class PendingNames {
-    private static final Codec<Completion> COMPLETION = new Codec<>(
-            (out, closing) -> Codec.putSigned(out, closing.timeNanos(), -closing.depth(), closing.number()),
-            in -> Completion.listed(Codec.getSigned(in), (int) -Codec.getSigned(in), Codec.getSigned(in)));
+    /// The maximum number of directories that are listed at the same time. They divide the heap equally.
+    public static final int DIRECTORIES_MAX = 32;
+
+    public static final Codec<Completion> COMPLETION = new Codec<>(
+            (out, at) -> Codec.putSigned(out, at.timeNanos(), at.sequence(), -at.depth(), at.number()),
+            in -> new Completion(
+                    Codec.getSigned(in), Codec.getSigned(in), (int) -Codec.getSigned(in), Codec.getSigned(in)));
+
+    /// The estimated heap bytes of a pending name in all collections together, without the name itself.
+    private static final int ENTRY_BYTES = 192;
+
     private static final Codec<ListedFile> FILE = new Codec<>(
             (out, file) -> {
                 COMPLETION.writer().accept(out, file.closing());
@@ -52,16 +61,18 @@ public final class PendingNames {
     public record Next(Name name, @Nullable Completion closing) {}
 
     public PendingNames(HeapBounds bounds) {
-        // Each directory gets only a small share of the heap, because many directories are listed at the same
-        // time.
-        int memoryMax = bounds.filesMax() / 16;
-        this.others = bounds.workspace().set(Codec.NAME, memoryMax);
-        this.files = bounds.workspace().set(FILE, memoryMax);
-        this.closings = bounds.workspace().map(Codec.NAME, COMPLETION, memoryMax);
-        this.directories = bounds.workspace().set(Codec.NAME, memoryMax);
+        int bytesMax = bounds.bytesMax(HeapBudget.LISTINGS) / DIRECTORIES_MAX;
+        this.others = bounds.workspace().set(Codec.NAME, bytesMax, PendingNames::heapBytes);
+        this.files = bounds.workspace().set(FILE, bytesMax, file -> heapBytes(file.name()));
+        this.closings = bounds.workspace().map(Codec.NAME, COMPLETION, bytesMax, (name, _) -> heapBytes(name));
+        this.directories = bounds.workspace().set(Codec.NAME, bytesMax, PendingNames::heapBytes);
         this.nextOthers = others.cursor();
         this.nextFiles = files.cursor();
         this.nextDirectories = directories.cursor();
+    }
+
+    private static int heapBytes(Name name) {
+        return ENTRY_BYTES + name.heapBytes();
     }
 
     void addOther(Name name) {

@@ -3,6 +3,7 @@ package dev.lockstep.replication.scan.compare;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FileHandle;
@@ -19,7 +20,8 @@ public final class SmallContents {
     /// The maximum size of a file whose content is sent in the Raft log.
     public static final int EACH_BYTES_MAX = Limits.INLINE_BYTES_MAX;
 
-    private static final int BYTES_MAX = 8 << 20;
+    private static final int BYTES_MAX = HeapBudget.OUTGOING_CONTENTS.bytes();
+    private static final int OVERHEAD_BYTES = 192;
 
     private final FolderRoot root;
     private final Map<RelativePath, Kept> byPath = new LinkedHashMap<>();
@@ -34,16 +36,24 @@ public final class SmallContents {
     void add(RelativePath path, Digest digest, Bytes content) {
         remove(path);
         byPath.put(path, new Kept(digest, content));
-        bytes += content.size();
+        bytes += heapBytes(path, content);
         while (bytes > BYTES_MAX) {
             remove(byPath.keySet().iterator().next());
         }
     }
 
+    void forget(RelativePath path) {
+        remove(path);
+    }
+
     private @Nullable Kept remove(RelativePath path) {
         Kept before = byPath.remove(path);
-        bytes -= before == null ? 0 : before.content().size();
+        bytes -= before == null ? 0 : heapBytes(path, before.content());
         return before;
+    }
+
+    private static int heapBytes(RelativePath path, Bytes content) {
+        return OVERHEAD_BYTES + path.heapBytes() + content.size();
     }
 
     /// Removes the bytes of a file from the cache and returns them, or reads the file again if they are not

@@ -1,7 +1,6 @@
 package dev.lockstep.replication.scan.observed;
 
 import dev.lockstep.base.model.Content;
-import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.DiskName;
@@ -11,12 +10,12 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.SpillingSet;
 import dev.lockstep.replication.reconcile.Disk;
 import dev.lockstep.replication.reconcile.Item;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class Observation implements Disk {
     private static final int DEPTH_MAX = 4096;
     private static final int PRESENT_MAX = 1024;
+    /// The estimated heap bytes of one change in all stages from its scan to its commit, without names and content.
+    private static final int CHANGE_BYTES = 1400;
 
     private final FolderIndex index;
     private final Set<Inode> dirty;
@@ -37,8 +38,8 @@ public final class Observation implements Disk {
     private final Map<Inode, Set<Inode>> byDirectory = new HashMap<>();
     /// The files that have an index record but were not found at their last known name.
     private final SpillingSet<Inode> missing;
-    /// Caches the directories that are known to exist. The ancestors of each cached directory exist too.
-    private final Set<Inode> present = new HashSet<>();
+    /// Caches the paths of the directories that are known to exist, together with all their ancestors.
+    private final Map<Inode, RelativePath> present = new HashMap<>();
     /// The files that are kept on disk although a commit has deleted their catalog entries. A file stays in this
     /// set until it is committed as a new entry.
     private final Set<Inode> survivors = new HashSet<>();
@@ -47,7 +48,8 @@ public final class Observation implements Disk {
     private boolean isComplete;
     private boolean areRenamesKnown;
     private boolean hasMissed;
-    private boolean isOverfull;
+    private Pressure pressure = Pressure.NONE;
+    private long heapBytes;
     private long changes;
 
     /// @param dirty receives every file that may differ from the folder index or the catalog
@@ -85,24 +87,36 @@ public final class Observation implements Disk {
     /// unprocessed, two directories may seem to contain each other. The directories in such a cycle count as
     /// missing.
     private boolean isGone(Inode directory) {
+        return pathOf(directory) == null;
+    }
+
+    private @Nullable RelativePath pathOf(Inode directory) {
         if (presentAtChange != index.directoryChanges() || present.size() > PRESENT_MAX) {
             presentAtChange = index.directoryChanges();
             present.clear();
         }
-        if (present.contains(directory)) {
-            return false;
+        RelativePath path = cachedPath(directory);
+        if (path != null) {
+            return path;
         }
-        List<Inode> way = new ArrayList<>();
-        for (Inode at = directory; !at.equals(Inode.ROOT); ) {
+        Deque<Item> way = new ArrayDeque<>();
+        for (Inode at = directory; path == null; path = cachedPath(at)) {
             Item seen = seen(at);
             if (seen == null || way.size() == DEPTH_MAX) {
-                return true;
+                return null;
             }
-            way.add(at);
+            way.push(seen);
             at = seen.diskName().directory();
         }
-        present.addAll(way);
-        return false;
+        for (Item next : way) {
+            path = path.child(next.diskName().name());
+            present.put(next.inode(), path);
+        }
+        return path;
+    }
+
+    private @Nullable RelativePath cachedPath(Inode directory) {
+        return directory.equals(Inode.ROOT) ? RelativePath.ROOT : present.get(directory);
     }
 
     @Override
@@ -129,16 +143,8 @@ public final class Observation implements Disk {
 
     @Override
     public @Nullable RelativePath path(DiskName diskName) {
-        List<Name> names = new ArrayList<>(List.of(diskName.name()));
-        for (Inode directory = diskName.directory(); !directory.equals(Inode.ROOT); ) {
-            Item item = item(directory);
-            if (item == null || names.size() > DEPTH_MAX) {
-                return null;
-            }
-            names.add(item.diskName().name());
-            directory = item.diskName().directory();
-        }
-        return new RelativePath(names.reversed());
+        RelativePath directory = pathOf(diskName.directory());
+        return directory == null ? null : directory.child(diskName.name());
     }
 
     @Override
@@ -152,12 +158,21 @@ public final class Observation implements Disk {
     }
 
     @Override
-    public boolean isOverfull() {
-        return isOverfull;
+    public Pressure pressure() {
+        return pressure;
     }
 
-    public void setOverfull(boolean isNow) {
-        isOverfull = isNow;
+    public void setPressure(Pressure now) {
+        pressure = now;
+    }
+
+    /// Estimates the heap bytes that the changed files occupy.
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    private static int heapBytes(Item item) {
+        return CHANGE_BYTES + IndexRecord.variableHeapBytes(item.diskName(), item.content(), item.attributes());
     }
 
     /// Returns the number of files that are new or differ from their index record.
@@ -290,6 +305,7 @@ public final class Observation implements Disk {
             hasMissed |= record != null && !record.diskName().equals(item.diskName());
             changes++;
             differing.put(item.inode(), item);
+            heapBytes += heapBytes(item);
             names.put(item.diskName(), item.inode());
             byDirectory
                     .computeIfAbsent(item.diskName().directory(), _ -> new LinkedHashSet<>())
@@ -299,6 +315,31 @@ public final class Observation implements Disk {
             // The index may have mapped this name to another file in the meantime, so restore the mapping.
             index.put(record);
         }
+    }
+
+    /// Discards the scan result of a file, as if its path had not been scanned yet.
+    ///
+    /// @return false if the result has to be kept, because a rename or another result depends on it, or because the
+    ///     stat data would not reveal the change again
+    public boolean unsee(Item item) {
+        Inode inode = item.inode();
+        IndexRecord record = index.record(inode);
+        IndexRecord replaced = record == null ? index.at(item.diskName()) : null;
+        boolean isRepeatable = record != null
+                ? record.equals(index.at(item.diskName()))
+                        && record.intent().isEmpty()
+                        && !item.stamp().isUnchangedSince(record.stamp())
+                : replaced == null
+                        || (missing.contains(replaced.inode())
+                                && !replaced.content().isDirectory()
+                                && !item.content().isDirectory());
+        if (!isRepeatable || byDirectory.containsKey(inode) || survivors.contains(inode) || !forget(inode)) {
+            return false;
+        }
+        if (replaced != null) {
+            missing.remove(replaced.inode());
+        }
+        return true;
     }
 
     /// Records that a file was not found under its last known name.
@@ -365,7 +406,7 @@ public final class Observation implements Disk {
     /// Removes the scan result of a file, and returns whether a result existed. Also invalidates the cache of
     /// existing directories, because every update of a scan result passes through this method.
     private boolean forget(Inode inode) {
-        if (present.contains(inode)) {
+        if (present.containsKey(inode)) {
             present.clear();
         }
         Item seen = differing.remove(inode);
@@ -373,6 +414,7 @@ public final class Observation implements Disk {
             return false;
         }
         names.remove(seen.diskName(), inode);
+        heapBytes -= heapBytes(seen);
         Set<Inode> others = byDirectory.get(seen.diskName().directory());
         if (others != null && others.remove(inode) && others.isEmpty()) {
             byDirectory.remove(seen.diskName().directory());

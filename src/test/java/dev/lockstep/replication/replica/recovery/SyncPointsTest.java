@@ -7,6 +7,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.EntryPath;
+import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.disk.content.ContentStore;
@@ -132,7 +133,7 @@ final class SyncPointsTest {
         inline.add(digest, bytes, 1);
         inline.placed(digest, solo.index.byContent(digest, 1).getFirst().inode());
         DirtySet dirty = new DirtySet();
-        HeapBounds bounds = new HeapBounds(solo.index.workspace(), 8192, 8192);
+        HeapBounds bounds = new HeapBounds(solo.index.workspace(), 8192, HeapBudget.LOCAL_CHANGES.bytes());
         Observation observation = new Observation(solo.index, dirty.files(), bounds);
         Backlog backlog = new Backlog(solo.catalog, solo.index, observation, dirty, System::nanoTime);
         backlog.found(new Differences.Page(List.of(), List.of(), List.of(), true));
