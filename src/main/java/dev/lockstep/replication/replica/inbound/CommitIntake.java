@@ -28,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +54,9 @@ public final class CommitIntake {
     private final Semaphore memoryPermits = new Semaphore(BYTES_MAX);
     private int takenBytes;
     private volatile boolean isClosed;
+    /// The thread that releases the permits. A simulation applies the log on the same thread, which must not wait
+    /// for itself.
+    private volatile @Nullable Thread loopThread;
 
     public CommitIntake(
             NodeId node,
@@ -80,11 +84,9 @@ public final class CommitIntake {
         }
         int bytes = Backlog.ENTRY_BYTES * (1 + applied.touched().size())
                 + applied.contents().values().stream().mapToInt(Bytes::size).sum();
-        int permits = Math.clamp(
-                Math.max(
-                        bytes, (long) BYTES_MAX / WRITES_MAX * applied.entries().size()),
-                0,
-                BYTES_MAX);
+        long weight = Math.max(
+                bytes, (long) BYTES_MAX / WRITES_MAX * applied.entries().size());
+        int permits = Thread.currentThread().equals(loopThread) ? 0 : Math.clamp(weight, 0, BYTES_MAX);
         applied.contents().forEach((digest, content) -> contents.inline().add(digest, content, applied.logIndex()));
         loop.execute(() -> {
             take(applied);
@@ -98,6 +100,7 @@ public final class CommitIntake {
     /// Releases the memory permits of the commits received so far, which unblocks [#applied]. Call this after a
     /// reconciliation plan has run, and also while reconciliation is suspended.
     public void admitAll() {
+        loopThread = Thread.currentThread();
         memoryPermits.release(takenBytes);
         takenBytes = 0;
     }
