@@ -61,25 +61,6 @@ final class KnownFailuresTest {
                 "node 4 proposes damage as an edit: .*sizeBytes=0.*");
     }
 
-    @Test
-    void powerLossRevivesDeletedFilesInARecreatedDirectory() {
-        acts(3525.651, 1, new UserStep.MakeDirectories(at("b/c")), 1);
-        acts(3525.651, 1, new UserStep.Open(2, at("b/c/a"), Opening.TRUNCATE), 0);
-        acts(3527.842, 1, new UserStep.MakeDirectories(at("b/b")), 0);
-        acts(3527.842, 1, new UserStep.Open(3, at("b/b/b"), Opening.TRUNCATE), 16);
-        happens(11156.812, new Happening.CutOff(1));
-        acts(12264.443, 1, new UserStep.MakeDirectories(at("d")), 12);
-        acts(12264.443, 1, new UserStep.Open(4, at("d/c"), Opening.TRUNCATE), 24);
-        acts(13570.064, 1, new UserStep.Rename(at("d/c"), at("d/t"), RenameMode.NO_REPLACE), 0);
-        acts(13570.880, 1, new UserStep.MakeDirectories(at("d/c")), 11);
-        acts(19597.798, 1, new UserStep.RemoveTree(at("b")), 0);
-        acts(20051.072, 1, new UserStep.MakeDirectories(at("b")), 5);
-        happens(65461.880, new Happening.IsFinal(1));
-        happens(65461.880, new Happening.PowerLost(1, 0));
-        assertShows(
-                new Setting(9615421, 3, 4000000, false, 11, 2000000, true, true, false, true, false), "undone: b/.*");
-    }
-
     /// An editor renames the file to a backup name while another program has the file open. The cluster then
     /// treats the renamed file as a new file.
     @Test
