@@ -11,6 +11,7 @@ import dev.lockstep.disk.folder.NativeFolderRoot;
 import dev.lockstep.disk.folder.metadata.DirectoryItem;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.replication.watch.Hint.Cause;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,19 +52,15 @@ public final class InotifyWatcher implements FolderWatch {
 
     private static final int NO_WATCH = -2;
     private static final long PAIRING_NANOS = 4_000_000;
-    private static final long RETRY_NANOS = 60_000_000_000L;
+    private static final long RETRY_NANOS = RetryTimer.PAUSE_NANOS;
     private static final int CLOSE_MILLIS_MAX = 2_000;
-    /// Each attempt to add missing watches causes a full scan. In a large folder, the pause after an attempt is
-    /// therefore this multiple of its duration, up to the longest interval of periodic scans.
-    private static final int RETRY_PAUSE = 200;
-
-    private static final long RETRY_NANOS_MAX = 10 * RETRY_NANOS;
     private static final Logger log = LoggerFactory.getLogger(InotifyWatcher.class);
 
     private final NativeFolderRoot root;
     private final Path barrier;
     private final Echo echo;
     private final Consumer<Hint> sink;
+    private final RetryTimer retry;
     private final Thread reader;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Map<String, CompletableFuture<Void>> drains = new ConcurrentHashMap<>();
@@ -87,7 +84,6 @@ public final class InotifyWatcher implements FolderWatch {
     private final RecentPaths recent = new RecentPaths();
     /// The last time at which the kernel's event queue was found empty.
     private long emptyNanos = System.nanoTime();
-    private long retryAtNanos;
     private long restartedNanos = System.nanoTime() - RETRY_NANOS;
 
     /// An inotify instance and its watches.
@@ -98,6 +94,12 @@ public final class InotifyWatcher implements FolderWatch {
     /// @throws FolderException if the kernel has no inotify instance left, or cannot even watch the root
     ///     directory
     public InotifyWatcher(NativeFolderRoot root, Path barrier, Echo echo, Consumer<Hint> sink) throws FolderException {
+        this(root, barrier, echo, sink, new RetryTimer(System::nanoTime));
+    }
+
+    InotifyWatcher(NativeFolderRoot root, Path barrier, Echo echo, Consumer<Hint> sink, RetryTimer retry)
+            throws FolderException {
+        this.retry = retry;
         this.echo = echo;
         this.root = root;
         this.barrier = barrier;
@@ -305,14 +307,30 @@ public final class InotifyWatcher implements FolderWatch {
         return degraded == null ? 0 : RETRY_NANOS;
     }
 
+    /// Tries to add the missing watches. Requests a full scan only if all directories are watched afterwards, because
+    /// a scan after every attempt might never end in a large folder. The periodic scans cover the time until then.
     private void retryIfDegraded() {
-        if (degraded != null && System.nanoTime() - retryAtNanos > 0) {
-            long begunNanos = System.nanoTime();
-            degraded = null;
-            watchBelow(RelativePath.ROOT);
+        if (degraded == null || !retry.isDue()) {
+            return;
+        }
+        retry.restart();
+        if (areWatchesExhausted()) {
+            return;
+        }
+        degraded = null;
+        watchBelow(RelativePath.ROOT);
+        if (degraded == null) {
             sink.accept(new Hint.Unwatched());
-            long nowNanos = System.nanoTime();
-            retryAtNanos = nowNanos + Math.clamp(RETRY_PAUSE * (nowNanos - begunNanos), RETRY_NANOS, RETRY_NANOS_MAX);
+        }
+    }
+
+    /// Asks the kernel for one more watch, which is much cheaper than finding the directories that lack one.
+    private boolean areWatchesExhausted() {
+        try {
+            at.inotify().removeWatch(at.inotify().watchRenames(barrier.resolve("..")));
+            return false;
+        } catch (FolderException refused) {
+            return refused.errno() == Errno.NO_SPACE;
         }
     }
 
@@ -531,7 +549,7 @@ public final class InotifyWatcher implements FolderWatch {
                     .log("some directories are not watched; only periodic rescans will find their changes");
         }
         degraded = reason;
-        retryAtNanos = System.nanoTime() + RETRY_NANOS;
+        retry.restart();
     }
 
     @Override
