@@ -4,13 +4,14 @@
 set -eu -o pipefail
 shopt -s extglob globstar nullglob
 cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.."
+generated=target/generated-sources/protobuf
 
 delete_all() {
   rm -rf target/classes/dev target/classes/picocli target/test-classes/dev target/maven-status
   exit
 }
 
-for input in pom.xml pom-program.xml generated/pom.xml src/main/protobuf/*; do
+for input in pom.xml src/main/protobuf/*; do
   [ target/classes/dev/lockstep/base/wire/Wire.class -nt "$input" ] || delete_all
 done
 
@@ -23,7 +24,7 @@ for classes in target/classes target/test-classes; do
     name=${name%.class}
     if [ "$sources/$name.java" -nt "$class" ]; then
       changed+=("$name")
-    elif [ ! -e "$sources/$name.java" ] && [ ! -e "target/generated/classes/$name.class" ]; then
+    elif [ ! -e "$sources/$name.java" ] && [ ! -e "$generated/$name.java" ]; then
       delete_all
     fi
   done
@@ -35,11 +36,11 @@ printf '%s\n' "${changed[@]}" | grep --recursive --files-with-matches --fixed-st
   while IFS= read -r class; do
     outer=${class%.class}
     outer=${outer%%\$*}
-    [ -e "target/generated/classes/${outer#target/classes/}.class" ] || rm -f -- "$outer.class" "$outer"\$*.class
+    [ -e "$generated/${outer#target/classes/}.java" ] || rm -f -- "$outer.class" "$outer"\$*.class
   done
 
 # The search above misses classes that use a changed class only through a subclass. To be safe, invalidate Maven's
 # list of source files, so that the next build of the jar recompiles everything.
-for list in target/maven-status/**/inputFiles.lst; do
+for list in target/maven-status/**/default-*/inputFiles.lst; do
   echo outdated >"$list"
 done

@@ -17,7 +17,7 @@ progress() {
     case $line in
       *'Downloaded from'*) ((++downloads % 50)) || step "downloaded $downloads library and tool files" ;;
       *'--- '*':generate ('*) step "1/3 generating the protobuf classes" ;;
-      *'--- '*':compile ('*'@ lockstep ---'*) step "2/3 compiling" ;;
+      *'--- '*':compile (generated)'*) step "2/3 compiling" ;;
       *'--- '*':jar ('*'@ lockstep ---'*) step "3/3 packing" ;;
       '[ERROR]'*) echo "$line" ;;
     esac
@@ -26,6 +26,7 @@ progress() {
 
 mkdir -p target
 touch target/.building
+scripts/build/outdated.sh
 mvn -B -Pprogram package 2>&1 | tee target/build.log | progress >&2
 if [ "${PIPESTATUS[0]}" -ne 0 ]; then
   echo "lockstep: the build failed; see $PWD/target/build.log" >&2

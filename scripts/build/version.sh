@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Prints the version from pom.xml. With an argument, sets the version instead: in pom.xml, in the Maven modules,
-# in the Helm chart and in the Kubernetes manifest.
+# Prints the version from pom.xml. With an argument, sets the version instead: in pom.xml, in the Helm chart
+# and in the Kubernetes manifest.
 set -eu
 cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.."
 
@@ -9,7 +9,6 @@ if [ $# -eq 0 ]; then
   echo "$version"
 elif [[ $1 =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$ ]]; then
   sed -i "s|^  <version>.*</version>$|  <version>$1</version>|" pom.xml
-  sed -i "/<parent>/,/<\/parent>/s|<version>.*<|<version>$1<|" pom-program.xml generated/pom.xml
   sed -i -E "s/^(version|appVersion): .*/\1: $1/" deploy/helm/lockstep/Chart.yaml
   sed -i -E "s/(image: \"lockstep:).*/\1$1\"/" deploy/kubernetes.yaml
 else

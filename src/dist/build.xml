@@ -7,7 +7,7 @@
   <property name="home" location="${dist}/home"/>
   <property name="name" value="lockstep-${project.version}"/>
   <property environment="env"/>
-  <available property="has.rpmbuild" file="rpmbuild" filepath="${env.PATH}"/>
+  <available if:true="${dist.all}" property="has.rpmbuild" file="rpmbuild" filepath="${env.PATH}"/>
   <property file="${target}/classes/build.properties" prefix="identity"/>
   <property name="package.version" value="${identity.package}"/>
   <condition property="rpm.payload" value="w0.ufdio" else="w6.gzdio">
@@ -24,7 +24,8 @@
       <arg file="${dist}/man1"/>
     </exec>
     <pack from="${home}" architecture="amd64" machine="x86_64" java=""/>
-    <pack from="${dist}/arm64" architecture="arm64" machine="aarch64" java=", openjdk-25-jre-headless | temurin-25-jre | temurin-25-jdk"/>
+    <pack if:true="${dist.all}" from="${dist}/arm64" architecture="arm64" machine="aarch64"
+          java=", openjdk-25-jre-headless | temurin-25-jre | temurin-25-jdk"/>
   </target>
 
   <!-- Copies a library without some of its files. -->
@@ -87,7 +88,7 @@
     </copy>
   </target>
 
-  <target name="arm64">
+  <target name="arm64" if="${dist.all}">
     <copy todir="${dist}/arm64">
       <fileset dir="${home}" excludes="runtime/**,lib/*.aot,lib/lib/*.so"/>
     </copy>

@@ -25,14 +25,12 @@ import java.util.zip.ZipFile;
 /// Writes `LIBRARIES.md` and `NOTICES.txt`. Run it as `java Licences.java CHECKOUT DIRECTORY`, with the JDK that
 /// is distributed with Lockstep.
 ///
-/// It covers the libraries that Maven lists in `target/dependencies.txt`, the libraries that the poms unpack, and
-/// the libraries that are shaded inside the jars. If a library is missing from `libraries.txt` or lacks a notice,
-/// the program prints each problem and exits with status 1.
+/// It covers the libraries that Maven lists in `target/dependencies.txt`, and the libraries that are shaded
+/// inside their jars. Those with the scope `provided` are copied into `lockstep.jar`. If a library is missing from
+/// `libraries.txt` or lacks a notice, the program prints each problem and exits with status 1.
 public final class Licences {
     private static final Pattern RESOLVED =
-            Pattern.compile("(?m)^ +([^: ]+:[^:]+):jar:(?:[^:]+:)?([^:]+):(?:compile|runtime):(.+?\\.jar)");
-    private static final Pattern UNPACKED = Pattern.compile("<artifact>([^:]+):([^:]+):([^$:<]+)|"
-            + "<artifactItem>\\s*<groupId>(.+)</groupId>\\s*<artifactId>(.+)</artifactId>\\s*<version>(.+)</version>");
+            Pattern.compile("(?m)^ +([^: ]+:[^:]+):jar:(?:[^:]+:)?([^:]+):(compile|runtime|provided):(.+?\\.jar)");
     private static final Pattern DECLARED = Pattern.compile("(?m) ([^: ]+:[^: ]+):(?:jar|bundle):(\\S+)$");
     private static final Pattern NOTICE = Pattern.compile("(?i)about\\.html|META-INF/.*(licen[cs]e|notice).*(?<!/)");
     private static final String TABLE = "src/dist/licences/libraries.txt";
@@ -75,8 +73,6 @@ public final class Licences {
     public static void main(String[] arguments) throws IOException {
         Licences licences = new Licences(Path.of(arguments[0]));
         licences.addJars();
-        licences.addUnpacked("generated/pom.xml");
-        licences.addUnpacked("pom-program.xml");
         licences.addRuntime(Path.of(System.getProperty("java.home")));
         if (!licences.faults.isEmpty()) {
             licences.faults.forEach(System.err::println);
@@ -91,9 +87,13 @@ public final class Licences {
         Set<String> files = new TreeSet<>();
         String resolved = Files.readString(checkout.resolve("target/dependencies.txt"));
         for (var line : RESOLVED.matcher(resolved).results().toList()) {
-            Path jar = Path.of(line.group(3));
-            files.add(jar.getFileName().toString());
-            addJar(new Library(line.group(1), line.group(2), ""), jar);
+            if (line.group(3).equals("provided")) {
+                addKnown(new Library(line.group(1), line.group(2), "lockstep"), List.of());
+            } else {
+                Path jar = Path.of(line.group(4));
+                files.add(jar.getFileName().toString());
+                addJar(new Library(line.group(1), line.group(2), ""), jar);
+            }
         }
         try (Stream<Path> packed = Files.list(checkout.resolve("target/lib"))) {
             packed.map(file -> file.getFileName().toString())
@@ -154,18 +154,6 @@ public final class Licences {
         }
         found.removeIf(library -> library.name().equals(host.name()));
         return found;
-    }
-
-    private void addUnpacked(String file) throws IOException {
-        String pom = Files.readString(checkout.resolve(file));
-        for (var item : UNPACKED.matcher(pom).results().toList()) {
-            int first = item.group(1) == null ? 4 : 1;
-            String name = item.group(first) + ":" + item.group(first + 1);
-            addKnown(new Library(name, item.group(first + 2), "lockstep"), List.of());
-        }
-        if (UNPACKED.matcher(pom).replaceAll("").contains("<artifactItem>")) {
-            faults.add(file + " has an unreadable artifactItem: begin it with groupId, artifactId and version");
-        }
     }
 
     private void addRuntime(Path jdk) throws IOException {

@@ -54,14 +54,13 @@ final class IdentityOfBuildsTest {
 
     @Test
     void helmChartAndKubernetesManifestMatchThePomVersion() throws Exception {
-        String files =
-                "pom.xml pom-program.xml generated/pom.xml deploy/helm/lockstep/Chart.yaml deploy/kubernetes.yaml";
+        String files = "pom.xml deploy/helm/lockstep/Chart.yaml deploy/kubernetes.yaml";
         Path root = Path.of("").toAbsolutePath();
         Shell.in(root, "cp --parents scripts/build/version.sh %s '%s'".formatted(files, home));
         String version = Shell.in(home, "scripts/build/version.sh").strip();
 
         String changed = Shell.in(home, "scripts/build/version.sh 77.8.9 && grep -cF 77.8.9 " + files);
-        assertThat(changed.lines().map(line -> line.split(":")[1])).containsExactly("1", "1", "1", "2", "3");
+        assertThat(changed.lines().map(line -> line.split(":")[1])).containsExactly("1", "2", "3");
 
         Shell.in(home, "scripts/build/version.sh " + version);
         for (String file : files.split(" ")) {

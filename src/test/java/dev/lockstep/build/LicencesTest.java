@@ -45,11 +45,10 @@ final class LicencesTest {
                 example:bare:*  | MIT
                 example:host:*  | Apache-2.0
                 """);
-        write("generated/pom.xml", "<artifact>example:unpacked:3:jar:sources</artifact>");
-        write("pom-program.xml", "<artifactItem><version>");
         write(
                 "target/dependencies.txt",
-                library("good", "META-INF/LICENSE", "Copyright")
+                "   example:unpacked:jar:3:provided:/unpacked-3.jar\n   example:fixture:jar:4:test:/fixture-4.jar\n"
+                        + library("good", "META-INF/LICENSE", "Copyright")
                         + library("bare", "Bare.class", "")
                         + library("unknown", "META-INF/LICENSE", "Copyright")
                         + library("host", "META-INF/maven/pom.properties", "groupId=a\nartifactId=shaded\nversion=2"));
@@ -65,7 +64,6 @@ final class LicencesTest {
                         "example:bare needs the notice of MIT",
                         "example:unknown:1 has no known licence",
                         "example:unpacked:3 has no known licence",
-                        "pom-program.xml has an unreadable artifactItem",
                         "target/lib/stale-1.jar is not a dependency");
         assertThat(ended.code()).isEqualTo(1);
         assertThat(home.resolve("out")).doesNotExist();

@@ -82,7 +82,7 @@ final class NullAwayTest {
     private static List<String> argumentsOfThePom() throws Exception {
         NodeList given = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
-                .parse(Path.of("pom-program.xml").toFile())
+                .parse(Path.of("pom.xml").toFile())
                 .getElementsByTagName("arg");
         List<String> arguments = new ArrayList<>();
         for (int i = 0; i < given.getLength(); i++) {

@@ -24,14 +24,14 @@ final class OutdatedClassesTest {
                 make 1 src/main/protobuf/lockstep.proto ''
                 for name in Edited User Other; do make 1 src/main/java/dev/$name.java ''; done
                 make 1 src/test/java/dev/EditedTest.java ''
-                make 2 target/generated/classes/dev/lockstep/base/wire/Wire.class ''
+                make 1 target/generated-sources/protobuf/dev/lockstep/base/wire/Wire.java ''
                 make 2 target/classes/dev/lockstep/base/wire/Wire.class ''
                 make 2 target/classes/dev/Edited.class dev/Edited
                 make 2 target/classes/dev/User.class dev/User
                 make 2 'target/classes/dev/User$Inner.class' 'dev/User dev/Edited$Nested'
                 make 2 target/classes/dev/Other.class 'dev/Other dev/User'
                 make 2 target/test-classes/dev/EditedTest.class dev/Edited
-                make 2 target/maven-status/compile/inputFiles.lst 'the sources'
+                make 2 target/maven-status/default-compile/inputFiles.lst 'the sources'
                 """);
     }
 
@@ -46,14 +46,16 @@ final class OutdatedClassesTest {
     @Test
     void noClassFileIsDeletedIfNoSourceChanged() throws Exception {
         assertThat(classesAfter("true")).hasSize(6);
-        assertThat(home.resolve("target/maven-status/compile/inputFiles.lst")).hasContent("the sources");
+        assertThat(home.resolve("target/maven-status/default-compile/inputFiles.lst"))
+                .hasContent("the sources");
     }
 
     @Test
     void editingASourceFileDeletesTheAffectedClassFiles() throws Exception {
         assertThat(classesAfter("touch src/main/java/dev/Edited.java"))
                 .containsExactlyInAnyOrder("Other.class", "Wire.class");
-        assertThat(home.resolve("target/maven-status/compile/inputFiles.lst")).hasContent("outdated");
+        assertThat(home.resolve("target/maven-status/default-compile/inputFiles.lst"))
+                .hasContent("outdated");
     }
 
     @ParameterizedTest
