@@ -8,7 +8,13 @@ permissions:
   contents: write
 
 jobs:
+  packaging:
+    uses: ./.github/workflows/packaging.yml
+
   release:
+    needs: packaging
+    # Without a machine for the job above, it is skipped, and the maintainer runs `.ci/run --release` by hand.
+    if: ${{ !failure() && !cancelled() }}
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:

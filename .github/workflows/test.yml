@@ -20,7 +20,8 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - run: sudo apt-get update -qq && sudo apt-get install -qq pyflakes3 rpm shellcheck
+      - run: sudo apt-get update -qq && sudo apt-get install -qq mypy pyflakes3 rpm shellcheck
+      - run: npm install --prefix scripts/lint --no-package-lock
       # The tests that need root are skipped here, which must not fail the run.
       - run: CI=false ./test
 

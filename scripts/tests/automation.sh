@@ -5,7 +5,7 @@
 #
 #   sudo scripts/tests/automation.sh DIRECTORY     DIRECTORY is a checkout in which `mvn -Pdist package` has run
 #
-# The script needs the Debian system that .ci/install creates in target/debian-managed. Exit status 0 means that all
+# The script needs the Debian system that `.ci/install --release` creates in target/debian-managed. Exit status 0 means that all
 # checks passed. After a failure, the files of the servers are kept.
 # shellcheck disable=SC2016 # commands in single quotes are expanded on the servers
 set -eu

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 final class DashboardIT {
     @Test
     void everyScreenAndTaskWorksInTheBrowser() throws Exception {
-        Scripts.assumeInstalled("chromium", "node", "openssl", "nginx");
+        Scripts.assumeInstalled("chromium", "node", "openssl", "nginx", "curl");
         assumeTrue(
                 Files.isDirectory(Scripts.ROOT.resolve("src/test/browser/node_modules")),
                 ".ci/install installs the libraries");

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Runs the scripts in `scripts/tests`.
-final class Scripts {
-    static final Path ROOT = Path.of("").toAbsolutePath();
-    static final int MINUTES_MAX = 30;
+public final class Scripts {
+    public static final Path ROOT = Path.of("").toAbsolutePath();
+    public static final int MINUTES_MAX = 30;
 
     private static final int PORTS = 20;
     private static final int LINES_BEFORE = 15;
@@ -22,12 +22,12 @@ final class Scripts {
     private Scripts() {}
 
     /// Skips the test unless root runs it.
-    static void assumeRoot() {
+    public static void assumeRoot() {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can make servers and disks");
     }
 
     /// Skips the test unless these programs are installed.
-    static void assumeInstalled(String... programs) throws IOException, InterruptedException {
+    public static void assumeInstalled(String... programs) throws IOException, InterruptedException {
         for (String program : programs) {
             Shell.Ended found = Shell.run(ROOT, List.of("sh", "-c", "command -v " + program), Duration.ofMinutes(1));
             assumeTrue(found.code() == 0, program + " is not installed; .ci/install installs it");
@@ -36,7 +36,7 @@ final class Scripts {
 
     /// Runs a script, and asserts that it succeeds. The script may listen on 20 consecutive ports, starting at
     /// `$TEST_PORT`.
-    static void run(String script, String... arguments) throws IOException, InterruptedException {
+    public static void run(String script, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "TEST_PORT=" + FreePorts.nextRange(PORTS),

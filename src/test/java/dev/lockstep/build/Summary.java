@@ -16,10 +16,9 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /// Prints the summary at the end of `./test`, based on Maven's reports. The summary shows the cost of each class,
-/// and the tests that failed, were repeated or were skipped.
+/// and the tests that failed or were skipped.
 final class Summary {
     private final List<String> failed = new ArrayList<>();
-    private final List<String> repeated = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
     private final List<Cost> costs = new ArrayList<>();
     private int passed;
@@ -75,8 +74,8 @@ final class Summary {
     }
 
     private void count(Element test) {
-        if (!note(test, failed, "failure", "error") && !note(test, skipped, "skipped")) {
-            note(test, repeated, "flakyFailure", "flakyError");
+        // A test that has passed only when Maven repeated it counts as failed.
+        if (!note(test, failed, "failure", "error", "flakyFailure", "flakyError") && !note(test, skipped, "skipped")) {
             passed++;
         }
     }
@@ -98,7 +97,6 @@ final class Summary {
     void print(PrintStream out) {
         printCosts(out);
         print(out, "Skipped", skipped);
-        print(out, "Passed only when repeated, each a defect to mend", repeated);
         print(out, "Failed", failed);
         out.println(passed + " passed, " + failed.size() + " failed, " + skipped.size() + " skipped");
     }

@@ -40,13 +40,13 @@ final class SummaryTest {
     }
 
     @Test
-    void flakyTestIsListedButCountsAsPassed() throws Exception {
+    void testThatPassesOnlyWhenRepeatedCountsAsFailed() throws Exception {
         Summary summary = with("<flakyFailure message='too late'/>");
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         summary.print(new PrintStream(printed, true, StandardCharsets.UTF_8));
         assertThat(printed.toString(StandardCharsets.UTF_8))
-                .endsWith("defect to mend:\n  SomeIT#second: too late\n2 passed, 0 failed, 0 skipped\n");
-        assertThat(summary.isGreen(true)).isTrue();
+                .endsWith("Failed:\n  SomeIT#second: too late\n1 passed, 1 failed, 0 skipped\n");
+        assertThat(summary.isGreen(false)).isFalse();
     }
 
     @Test

@@ -1,7 +1,8 @@
-package dev.lockstep.acceptance;
+package dev.lockstep.release;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.acceptance.Scripts;
 import dev.lockstep.it.Shell;
 import java.nio.file.Files;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +42,8 @@ final class PackageIT {
         Scripts.assumeRoot();
         Scripts.assumeInstalled("ansible-playbook", "ansible-lint", "ssh");
         assumeTrue(
-                Files.exists(Scripts.ROOT.resolve("target/debian-managed/.complete")), ".ci/install makes the Debian");
+                Files.exists(Scripts.ROOT.resolve("target/debian-managed/.complete")),
+                ".ci/install --release makes that Debian");
         Scripts.run("automation.sh", CHECKOUT);
     }
 
@@ -49,7 +51,8 @@ final class PackageIT {
     @Order(4)
     void containerImageRunsInDocker() throws Exception {
         Scripts.assumeRoot();
-        assumeTrue(Files.exists(Scripts.ROOT.resolve("target/docker/.complete")), ".ci/install unpacks Docker");
+        assumeTrue(
+                Files.exists(Scripts.ROOT.resolve("target/docker/.complete")), ".ci/install --release unpacks Docker");
         Scripts.run("docker.sh", CHECKOUT);
     }
 }
