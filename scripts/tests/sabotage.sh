@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks that the tests detect bugs. The script injects one bug at a time into a copy of the program, and runs the tests
 # that must then fail. Each bug is a patch in src/test/sabotage, whose first lines describe the bug and name those
-# tests.
+# tests. A bug counts as caught only if the same tests pass in a copy without it.
 set -eu
 root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
 faults=$root/src/test/sabotage
@@ -33,41 +33,60 @@ compile() {
   "$JAVA_HOME/bin/jar" --update --file "$copy/target/lockstep.jar" -C "$copy/target/classes" dev
 }
 
+make_copy() {
+  rm -rf -- "$1"
+  mkdir -p "$1/target"
+  tar --create --directory "$root" --exclude node_modules pom.xml scripts src | tar --extract --directory "$1"
+  cp -r -- "$root/target/classes" "$root/target/test-classes" "$root/target/lockstep.jar" \
+    "$root/target/node.options" "$root/target/command.options" "$1/target/"
+  ln -s -- "$root/target/lib" "$1/target/lib"
+}
+
+# run_tests COPY PATCH: runs the tests that the patch names, and appends their output to the log of the copy.
+run_tests() {
+  local goals=(surefire:test "-Dtest=$(header "$2" Test)" -Dsurefire.skipAfterFailureCount=1)
+  if [ -z "$(header "$2" Test)" ]; then
+    goals=(failsafe:integration-test failsafe:verify "-Dit.test=$(header "$2" IT)" -Dfailsafe.skipAfterFailureCount=1)
+  fi
+  (cd "$1" && mvn -B -ntp "${goals[@]}" -Dlockstep.effort=all) >>"$1/log" 2>&1
+}
+
+# passes_unpatched PATCH TESTS: succeeds if the tests run and pass without a bug. Several patches may name the same tests.
+declare -A passing
+passes_unpatched() {
+  [ -z "${passing[$2]:-}" ] || return 0
+  : >"$work/unpatched/log"
+  run_tests "$work/unpatched" "$1" && grep -q '^\[INFO\] Tests run: [1-9].*Skipped: 0$' "$work/unpatched/log" && passing[$2]=yes
+}
+
 # Injects one bug and prints the result. Fails if no test detected the bug.
 try() {
-  local patch=$1 name copy changed tests began
+  local patch=$1 name fault copy changed tests began=$SECONDS
   name=$(basename "$patch" .patch)
+  fault=$(header "$patch" Fault)
+  tests=$(header "$patch" Test)$(header "$patch" IT)
   copy=$work/$name
-  began=$SECONDS
-  rm -rf -- "$copy"
-  mkdir -p "$copy/target"
-  cp -- "$root/pom.xml" "$root/pom-program.xml" "$copy/"
-  tar --create --directory "$root" --exclude node_modules src | tar --extract --directory "$copy"
-  cp -r -- "$root/target/classes" "$root/target/test-classes" "$root/target/lockstep.jar" \
-    "$root/target/node.options" "$root/target/command.options" "$copy/target/"
-  ln -s -- "$root/target/lib" "$copy/target/lib"
+  make_copy "$copy"
+  if ! passes_unpatched "$patch" "$tests"; then
+    mv -- "$work/unpatched/log" "$copy/log"
+    printf '%-4s NO PROOF       %s: %s does not pass without the bug (see %s)\n' "$name" "$fault" "$tests" "$copy/log"
+    return 1
+  fi
   mapfile -t changed < <(sed -n 's/^+++ b\///p' "$patch")
   if ! (cd "$copy" && patch --quiet --forward -p1) <"$patch" >"$copy/log" 2>&1; then
-    printf '%-4s DOES NOT FIT   %s\n' "$name" "$(header "$patch" Fault)"
+    printf '%-4s DOES NOT FIT   %s\n' "$name" "$fault"
     return 1
   fi
   if ! compile "$copy" "${changed[@]}" >>"$copy/log" 2>&1; then
-    printf '%-4s NOT COMPILED   %s (see %s)\n' "$name" "$(header "$patch" Fault)" "$copy/log"
+    printf '%-4s NOT COMPILED   %s (see %s)\n' "$name" "$fault" "$copy/log"
     return 1
   fi
-  tests=$(header "$patch" Test)
-  if [ -n "$tests" ]; then
-    set -- surefire:test "-Dtest=$tests"
-  else
-    tests=$(header "$patch" IT)
-    set -- failsafe:integration-test failsafe:verify "-Dit.test=$tests"
-  fi
-  (cd "$copy" && mvn -B -ntp -f pom-program.xml "$@" -Dsurefire.skipAfterFailureCount=1 -Dfailsafe.skipAfterFailureCount=1) >>"$copy/log" 2>&1 || true
+  run_tests "$copy" "$patch" || true
   if grep -q '^\[ERROR\] Tests run: .*\(Failures: [1-9]\|Errors: [1-9]\)' "$copy/log"; then
-    printf '%-4s caught         %s, by %s, %d s\n' "$name" "$(header "$patch" Fault)" "$tests" $((SECONDS - began))
+    printf '%-4s caught         %s, by %s, %d s\n' "$name" "$fault" "$tests" $((SECONDS - began))
     rm -rf -- "$copy"
   else
-    printf '%-4s NOT CAUGHT     %s, by %s (see %s)\n' "$name" "$(header "$patch" Fault)" "$tests" "$copy/log"
+    printf '%-4s NOT CAUGHT     %s, by %s (see %s)\n' "$name" "$fault" "$tests" "$copy/log"
     return 1
   fi
 }
@@ -97,6 +116,7 @@ mkdir -p "$root/target"
   exit 1
 }
 
+make_copy "$work/unpatched"
 missed=0
 for patch in "${chosen[@]}"; do
   try "$patch" || missed=$((missed + 1))

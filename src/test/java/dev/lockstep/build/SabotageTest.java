@@ -7,6 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -14,14 +18,12 @@ import org.junit.jupiter.api.Test;
 /// patches to inject bugs.
 final class SabotageTest {
     private static final Path FAULTS = Path.of("src/test/sabotage");
+    private static final Pattern TESTS = Pattern.compile("(?m)^(?:Test|IT): (.+)");
 
     @Test
     void everyBugInjectionPatchAppliesToTheCurrentSourceCode() throws IOException {
         List<String> misfits = new ArrayList<>();
-        List<Path> patches;
-        try (Stream<Path> all = Files.list(FAULTS)) {
-            patches = all.filter(one -> one.toString().endsWith(".patch")).toList();
-        }
+        List<Path> patches = patches();
         for (Path patch : patches) {
             for (String part : Files.readString(patch).split("(?m)^(?=--- a/)")) {
                 if (part.startsWith("--- a/") && !fits(part)) {
@@ -32,6 +34,33 @@ final class SabotageTest {
         }
         assertThat(patches).isNotEmpty();
         assertThat(misfits).isEmpty();
+    }
+
+    @Test
+    void everyPatchNamesTestsThatExist() throws IOException {
+        Map<String, Path> sources;
+        try (Stream<Path> all = Files.walk(Path.of("src/test/java"))) {
+            sources = all.filter(Files::isRegularFile)
+                    .collect(
+                            Collectors.toMap(file -> file.getFileName().toString(), file -> file, (first, _) -> first));
+        }
+        for (Path patch : patches()) {
+            Matcher header = TESTS.matcher(Files.readString(patch));
+            assertThat(header.find()).as("%s names its tests", patch).isTrue();
+            for (String test : header.group(1).split(",")) {
+                String[] names = (test + "#*").split("#");
+                assertThat(sources.get(names[0] + ".java"))
+                        .as("%s in %s", test, patch)
+                        .content()
+                        .containsPattern("void " + names[1].replace("*", "\\w*") + "\\(");
+            }
+        }
+    }
+
+    private static List<Path> patches() throws IOException {
+        try (Stream<Path> all = Files.list(FAULTS)) {
+            return all.filter(one -> one.toString().endsWith(".patch")).toList();
+        }
     }
 
     private static boolean fits(String part) throws IOException {

@@ -7,6 +7,7 @@ import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.linux.Errno;
+import dev.lockstep.replication.order.OrderRules;
 import dev.lockstep.replication.watch.Hint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -182,6 +183,21 @@ final class LargeFolderTest {
         solo.awaitSettled();
 
         assertThat(solo.files()).hasSize(FILES + 1);
+    }
+
+    @Test
+    void fileThatCannotBeDownloadedStopsBlockingLaterFiles() throws Exception {
+        solo.start();
+        peer.withheld.add(paths.getFirst());
+        peer.commit(paths.getFirst());
+        solo.pass(Duration.ofSeconds(1));
+        solo.peerCreates("uploads/DONE", "done");
+        solo.pass(Duration.ofSeconds(1));
+        assertThat(solo.files()).isEmpty();
+
+        solo.pass(Duration.ofNanos(2 * OrderRules.SLOW_NANOS_MAX));
+
+        assertThat(solo.files()).containsOnlyKeys("uploads/DONE");
     }
 
     @Test
