@@ -151,7 +151,7 @@ class Site:
         def sent():
             return int(subprocess.check_output(
                 ["ip", "netns", "exec", self.first.space, "cat", "/sys/class/net/eth0/statistics/tx_bytes"]))
-        self.first.done("transfer-leader", "server1")
+        until("server1 leads", lambda: self.first.ask("transfer-leader", "server1")[0] == 0)
         before = sent()
         self.first.write("film", os.urandom(FILM_MEBIBYTES * MEGABYTE))
         self.require_same(self.readers)

@@ -101,7 +101,8 @@ class Network:
 class Server:
     """A node, together with a simulated program that continuously edits its own files in the folder."""
 
-    STOP_SECONDS = 30
+    # On a busy machine, a node may need its whole shutdown timeout.
+    STOP_SECONDS = 90
 
     def __init__(self, network, home, number, disk_size="2G"):
         self.space = network.space(number)
@@ -140,10 +141,14 @@ class Server:
             ["ip", "netns", "exec", self.space, self.program, *words],
             env=self.environment, capture_output=True, text=True, timeout=seconds)
 
-    def is_ready(self):
+    def get(self, route):
+        """Returns the body of a successful response, and an empty string after a failure."""
         return subprocess.run(
-            ["ip", "netns", "exec", self.space, "curl", "-sf", "-m", "5", "--noproxy", "*", "http://127.0.0.1:9001/readyz"],
-            stdout=subprocess.DEVNULL).returncode == 0
+            ["ip", "netns", "exec", self.space, "curl", "-sf", "-m", "5", "--noproxy", "*", f"http://127.0.0.1:9001{route}"],
+            stdout=subprocess.PIPE, text=True).stdout
+
+    def is_ready(self):
+        return bool(self.get("/readyz"))
 
     def await_ready(self):
         until = time.time() + 90

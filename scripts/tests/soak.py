@@ -90,9 +90,6 @@ def last_commits(status: dict) -> str:
 
 
 class Machine(Server):
-    # When busy loops compete for the processor, a node may need its whole shutdown timeout.
-    STOP_SECONDS = 90
-
     def __init__(self, network: Network, home: str, host: int, name: str, role: str) -> None:
         super().__init__(network, tempfile.mkdtemp(dir=home, prefix=name + "."), host, "32G")
         self.name, self.role = name, role
@@ -352,9 +349,10 @@ class Site:
             for folder, ledger in self.ledgers.items():
                 for writer in (one for one in self.writers if one.ledger is ledger and one.is_interrupted):
                     writer.recover(self.having(folder, "server")[0].folders[folder])
-                with contextlib.suppress(AssertionError):
-                    until("the reader has undone its changes", lambda: not self.differences(folder), 20)
-                assert not (found := self.differences(folder)), f"not as written: {found[:10]}"
+                try:
+                    until("the reader has undone its changes", lambda: not self.differences(folder))
+                except AssertionError:
+                    raise AssertionError(f"not as written: {self.differences(folder)[:10]}") from None
                 earlier, new = ledger[:self.checked[folder]], ledger[self.checked[folder]:]
                 if folder in self.without_copies:
                     self.single_copies |= {*{state.path: state for state in earlier}.values(), *new}

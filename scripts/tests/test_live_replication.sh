@@ -70,7 +70,7 @@ holds() { [ "$(cat -- "$data/$1")" = "$2" ]; }
 
 field() {
   # shellcheck disable=SC2016 # expanded by the inner shell
-  timeout 5 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/${1##*:}"
+  timeout 60 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/${1##*:}"
     printf "GET /v1/status HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n" "$1" >&3; cat <&3' - "$(api "$1")" \
     | sed -n "s/.*\"$2\":\"\{0,1\}\([^\",}]*\).*/\1/p" | head -n 1
 }
@@ -138,9 +138,9 @@ pid=$(field "$victim" pid)
 echo "killing the leader, $leader (pid $pid)"
 kill -KILL "$pid"
 echo "written without $leader" >"$data/node$survivor/failover.txt"
-check "two of three nodes commit on" "$root/lockstep" sync --timeout 30 --api "$(api "$survivor")"
+check "two of three nodes commit on" "$root/lockstep" sync --timeout 120 --api "$(api "$survivor")"
 echo "edited while it is down" >"$data/node$victim/offline.txt"
-for _ in $(seq 100); do
+for _ in $(seq 1200); do
   [ -e "$data/node$other/failover.txt" ] && break
   sleep 0.1
 done

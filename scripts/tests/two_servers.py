@@ -49,7 +49,8 @@ def save(server, name, length):
 
 def agree(server, name, length):
     save(server, name, length)
-    says(server, name, "ls")
+    # Polling with curl costs much less processor time than polling with a command.
+    until(f"srv{server.number} lists {name}", lambda: f'"name":"{name}"' in server.get("/v1/list/"))
 
 
 def naming(server):

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import assert from 'node:assert/strict';
 import { RealNode } from './node.js';
-import { accessible, base, browser, close, end, everywhere, look, node, open, pictures, RECORDED_AT, said, test } from './tools.js';
+import { accessible, base, browser, close, end, everywhere, goal, look, node, open, pictures, RECORDED_AT, said, test } from './tools.js';
 import { tasks } from './tasks.js';
 import { workingDay } from './day.js';
 import { twoOffices } from './offices.js';
@@ -403,11 +403,8 @@ if (!process.env.BASE) {
         assert.ok((await page.locator('.activity li').count()) <= 12);
         await page.evaluate(toNodesAndBack);
         const answerMillis = (1000 * ((await busySeconds()) - busyBefore - busy)) / 2;
-        console.log(
-            `        ${((100 * busy) / seconds).toFixed(1)} % of a core, a click ${answerMillis.toFixed(0)} ms`,
-        );
-        assert.ok(answerMillis < 100, `a click took ${answerMillis} ms`);
-        assert.ok(busy / seconds < 0.1, `${busy} s of ${seconds} s`);
+        goal('a click on the page during a burst, milliseconds', answerMillis, 100);
+        goal('the page during a burst, % of a core', (100 * busy) / seconds, 10);
         await close(page);
     });
 }

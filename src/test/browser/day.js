@@ -21,7 +21,7 @@ const task = (fact, check) =>
         if (!real.process) await real.start();
         await check();
     });
-const sync = () => real.run('sync', '--all', '--timeout', '10m');
+const sync = () => real.sync();
 const inFolder = path => join(real.folder, path);
 const names = path => readdirSync(inFolder(path)).sort();
 const visit = address => open(address, real.address);
@@ -409,8 +409,8 @@ async function uploads() {
             line.breaksAt = line.bytes + 20e6;
             await drop(page, [outside('wrong.mov', bytes)]);
             await page.getByText('waiting for the node').waitFor();
-            line.isDown = false;
             await page.getByRole('button', { name: 'Cancel wrong.mov' }).click();
+            line.isDown = false;
             await page.getByRole('region', { name: 'Uploads' }).waitFor({ state: 'hidden' });
             sync();
             assert.ok(!existsSync(inFolder('films/wrong.mov')));

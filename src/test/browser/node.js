@@ -80,6 +80,13 @@ export class RealNode {
         return execFileSync(PROGRAM, command, { ...this.options, encoding: 'utf8', stdio: 'pipe' }).trim();
     }
 
+    /** Waits until all changes are committed. curl starts much faster than `lockstep sync`. */
+    sync() {
+        const request = ['--json', JSON.stringify({ all: true, timeoutMillis: 600_000 }), `${this.address}/v1/sync`];
+        const answer = execFileSync('curl', ['--silent', '--noproxy', '*', ...request], { encoding: 'utf8' });
+        if (!JSON.parse(answer).done) throw new Error(answer);
+    }
+
     async #end() {
         if (this.process?.exitCode === null) {
             this.process.kill();

@@ -137,6 +137,12 @@ export async function test(fact, check) {
     }
 }
 
+/** Prints a figure beside its goal for `./test --benchmark`, in the format of the Java class `Goals`. */
+export function goal(subject, measured, most) {
+    const figures = [measured, most].map(one => one.toFixed(2).padStart(9)).join(' ');
+    console.log(`GOAL ${(measured <= most ? 'met' : 'MISSED').padEnd(7)} ${figures}  ${subject}`);
+}
+
 export const said = page => page.locator('#said p');
 
 export async function end() {

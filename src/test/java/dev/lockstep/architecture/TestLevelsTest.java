@@ -43,6 +43,22 @@ final class TestLevelsTest {
     }
 
     @Test
+    void noTestIsRetried() {
+        for (String file : List.of("test", "pom.xml", ".ci/run")) {
+            assertThat(Path.of(file)).content().doesNotContain("rerunFailingTestsCount");
+        }
+    }
+
+    @Test
+    void benchmarkRunsEveryClassThatReportsAFigure() throws IOException {
+        List<String> reporting = filesWith(".java", "Goals\\.report\\(").stream()
+                .map(file -> file.replace(".java", ""))
+                .toList();
+        assertThat(reporting).isNotEmpty();
+        assertThat(Path.of("test")).content().contains(reporting);
+    }
+
+    @Test
     void noTestUsesAnUnseededRandomOrTheCurrentDate() throws IOException {
         assertThat(filesWith(".java", "new \\w*Random\\(\\)|LocalDate\\.now|Math\\.random|ThreadLocalRandom"))
                 .containsExactly("FreshSeeds.java");

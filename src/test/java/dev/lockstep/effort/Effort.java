@@ -4,9 +4,9 @@ import java.util.Locale;
 
 /// The level of a test run, from `-Dlockstep.effort`. It sets the number of rounds and seeds, never which tests run.
 public enum Effort {
-    /// The level of `./test` without options.
+    /// The level of `./test` without options, and of Maven.
     QUICK,
-    /// The level of `./test --all`, and of tests that are run by name.
+    /// The level of `./test --all`, and of `./test NAME`.
     ALL,
     /// The level of `./test --soak`.
     SOAK;

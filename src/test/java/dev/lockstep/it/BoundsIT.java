@@ -21,9 +21,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class BoundsIT {
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster();
+    static final SharedCluster SHARED = SharedCluster.inThisJvm();
 
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final Duration SOON = Duration.ofMinutes(1);
 
     private final LocalCluster cluster = SHARED.cluster();
     private final Node first = cluster.node(1);

@@ -252,9 +252,12 @@ final class CrashIT {
             area.write(cluster.node(1), "while-down-" + i, new SelfDescribing("n1", i, 400).bytes());
             area.write(victim, "in-dead-folder-" + i, new SelfDescribing("n3", i, 400).bytes());
             victim.start();
-            long started = System.nanoTime();
-            long wait = TimeUnit.MILLISECONDS.toNanos(200 + random.nextInt(2_500));
-            Await.until("a part of the start is done", SOON, () -> System.nanoTime() - started > wait);
+            // Processor time measures how far the start has got, however busy the machine is.
+            Duration part = Duration.ofMillis(100 + random.nextInt(2_000));
+            Await.until(
+                    "a part of the start is done",
+                    SOON,
+                    () -> victim.processorTime().compareTo(part) > 0);
             victim.kill9();
         }
         victim.start();

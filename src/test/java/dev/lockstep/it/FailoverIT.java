@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.benchmark.Goals;
 import dev.lockstep.effort.Effort;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -142,7 +143,10 @@ final class FailoverIT {
         area.awaitContent("g", "new");
         Node successor = cluster.leader();
         assertThat(successor.id()).isNotEqualTo(old.id());
-        Await.stays("the old leader is paused", Duration.ofSeconds(5), () -> !old.isRunning());
+        Await.until(
+                "the new leader has had no answer from the old one for 5 s",
+                SOON,
+                () -> silentMillis(successor, old) >= 5_000);
         old.cont();
         area.awaitSameAndKept(SOON);
         area.assertPaths("f", "g");
@@ -153,6 +157,30 @@ final class FailoverIT {
             leaders += "leader".equalsIgnoreCase(node.status().get("role").asString()) ? 1 : 0;
         }
         assertThat(leaders).isEqualTo(1);
+    }
+
+    private static long silentMillis(Node leader, Node peer) throws Exception {
+        return leader.status()
+                .get("peers")
+                .valueStream()
+                .filter(one -> one.get("node").asString().equals(peer.id()))
+                .findFirst()
+                .orElseThrow()
+                .get("silentMillis")
+                .asLong();
+    }
+
+    @Test
+    void editReachesBothSurvivorsAfterTheLeaderIsKilled() throws Exception {
+        Area area = SHARED.area();
+        FailoverMeasurement measurement = new FailoverMeasurement(cluster, area);
+        List<Duration> taken = new ArrayList<>();
+        for (int round = 0; round < Effort.of(3, 5); round++) {
+            taken.add(measurement.round(round));
+        }
+        area.awaitSameAndKept(SOON);
+        Goals.report("the median failover", FailoverMeasurement.quantile(taken, 0.5), Duration.ofSeconds(2));
+        Goals.report("the slowest failover", FailoverMeasurement.quantile(taken, 1), Duration.ofSeconds(6));
     }
 
     @Test

@@ -15,7 +15,7 @@ import tools.jackson.databind.ObjectMapper;
 
 /// A client for the HTTP API of one node.
 final class HttpApiClient {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final HttpClient client = HttpClient.newBuilder()
             .connectTimeout(PATIENCE)

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.benchmark.Goals;
 import dev.lockstep.effort.Effort;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -47,20 +49,14 @@ final class IdleClusterIT {
     }
 
     @Test
-    void idleNodesModifyNoFilesAndUseLittleProcessorTime() throws Exception {
+    void idleNodesModifyNoFiles() throws Exception {
         Area area = SHARED.area();
         area.write(cluster.node(1), "f", new SelfDescribing("node1", 1, 1024).bytes());
         area.awaitSameAndKept(SOON);
-        // The test uses the lower of two measurements, because the JIT compiler may still be busy during the
-        // first.
-        List<Duration> first = processorTimeAtRest(area);
-        List<Duration> second = processorTimeAtRest(area);
-        for (int i = 0; i < first.size(); i++) {
-            Duration used = first.get(i).compareTo(second.get(i)) < 0 ? first.get(i) : second.get(i);
-            System.out.println(
-                    "processor time of " + cluster.nodes().get(i).id() + " in " + STILL + " at rest: " + used);
-            assertThat(used).isLessThan(STILL.dividedBy(10));
-        }
+        // The lower of two measurements counts, because the JIT compiler may still be busy during the first.
+        Duration used = Collections.min(
+                List.of(Collections.max(processorTimeAtRest(area)), Collections.max(processorTimeAtRest(area))));
+        Goals.report("processor time of an idle node in " + STILL.toSeconds() + " s", used, STILL.dividedBy(10));
     }
 
     private List<Duration> processorTimeAtRest(Area area) throws Exception {

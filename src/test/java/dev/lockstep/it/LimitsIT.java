@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class LimitsIT {
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster();
+    static final SharedCluster SHARED = SharedCluster.inThisJvm();
 
     private static final Duration SOON = Duration.ofMinutes(1);
 

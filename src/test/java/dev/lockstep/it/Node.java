@@ -20,7 +20,9 @@ import tools.jackson.databind.JsonNode;
 
 /// One node of a test cluster: its folder, its state directory and, while it runs, its process. Not thread-safe.
 final class Node {
-    private static final Duration TERM_PATIENCE = Duration.ofSeconds(30);
+    /// A node gives up after 80 s, so a longer shutdown is a hang.
+    private static final Duration TERM_PATIENCE = Duration.ofSeconds(90);
+
     private static final int TAIL_LINES = 60;
     private static final int TICKS_PER_SECOND = 100;
 
@@ -206,7 +208,7 @@ final class Node {
         // stop.
         Await.until(
                 id() + " is stopped",
-                Duration.ofSeconds(20),
+                Duration.ofMinutes(1),
                 () -> Files.readString(proc("stat")).contains(") T "));
     }
 

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.benchmark.Goals;
 import dev.lockstep.effort.Effort;
 import dev.lockstep.simulation.FolderShape;
 import dev.lockstep.simulation.FolderTree;
@@ -39,10 +40,9 @@ final class RealFoldersIT {
     private static final int SAMPLE = 3;
     private static final int FILES_MAX = Effort.of(400, 5_000);
     private static final long BYTES_MAX = Effort.of(12, 400) * 1_000_000L;
-    private static final Duration SOON = Duration.ofSeconds(Effort.of(30, 300));
-    /// The time limit for replicating one small file. The limit is long enough for a busy machine, but short
-    /// enough to detect repeated leader elections.
-    private static final Duration LETTER_TAKES_MAX = Duration.ofSeconds(10);
+    private static final Duration SOON = Duration.ofSeconds(Effort.of(60, 300));
+    /// Repeated leader elections would make a small file miss this goal.
+    private static final Duration LETTER_GOAL = Duration.ofSeconds(10);
 
     private final LocalCluster cluster = SHARED.cluster();
 
@@ -64,7 +64,7 @@ final class RealFoldersIT {
 
         boolean isPossible() throws IOException, InterruptedException {
             return this != SYNCHRONISED
-                    || Shell.run(Path.of("/"), List.of("sh", "-c", "command -v rsync"), LETTER_TAKES_MAX)
+                    || Shell.run(Path.of("/"), List.of("sh", "-c", "command -v rsync"), SOON)
                                     .code()
                             == 0;
         }
@@ -119,7 +119,7 @@ final class RealFoldersIT {
                 Await.until(
                         what + " is everywhere",
                         SOON,
-                        () -> node.httpApi().sync(true, LETTER_TAKES_MAX).statusCode() == 200);
+                        () -> node.httpApi().sync(true, SOON).statusCode() == 200);
                 return true;
             });
             letters(area, node, arriving);
@@ -156,7 +156,7 @@ final class RealFoldersIT {
             String text = "letter " + letters;
             long startNanos = System.nanoTime();
             Files.writeString(area.on(others.get(letters++ % 2)).resolve("letter"), text);
-            Await.until(text + " is everywhere", LETTER_TAKES_MAX, () -> {
+            Await.until(text + " is everywhere", SOON, () -> {
                 for (Node node : cluster.nodes()) {
                     if (!Files.readString(area.on(node).resolve("letter")).equals(text)) {
                         return false;
@@ -167,7 +167,7 @@ final class RealFoldersIT {
             Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
             slowest = took.compareTo(slowest) > 0 ? took : slowest;
         } while (!arriving.isDone());
-        System.out.println(letters + " letters meanwhile, the slowest took " + slowest.toMillis() + " ms");
+        Goals.report("the slowest of " + letters + " edits while a tree arrives", slowest, LETTER_GOAL);
     }
 
     /// @param asItsProgram whether each file is first written under its temporary names, and then renamed

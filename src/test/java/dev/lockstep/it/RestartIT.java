@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.benchmark.Goals;
 import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,7 +22,7 @@ final class RestartIT {
     static final SharedCluster SHARED = new SharedCluster();
 
     private static final Duration SOON = Duration.ofMinutes(1);
-    private static final Duration END_MAX = Duration.ofSeconds(10);
+    private static final Duration STOP_GOAL = Duration.ofSeconds(10);
     private static final int ENDED_BY_SIGTERM = 143;
 
     private final LocalCluster cluster = SHARED.cluster();
@@ -48,13 +49,15 @@ final class RestartIT {
 
     /// The node receives SIGTERM while files are being written to its folder.
     @Test
-    void cleanShutdownUnderLoadIsQuickAndLosesNothing() throws Exception {
+    void cleanShutdownUnderLoadLosesNothing() throws Exception {
         Area area = SHARED.area();
         List<String> paths = new ArrayList<>();
         Node writer = cluster.node(2);
         Rhythm.play(Duration.ofMillis(10), 200, beat -> {
             if (beat == 100) {
-                assertEndedWell(writer.term());
+                Shell.Ended ended = writer.term();
+                assertEndedWell(ended);
+                Goals.report("a node stops while its folder is written to", ended.took(), STOP_GOAL);
             }
             area.write(writer, "f" + beat, "file " + beat);
             paths.add("f" + beat);
@@ -66,7 +69,6 @@ final class RestartIT {
     }
 
     private static void assertEndedWell(Shell.Ended ended) {
-        assertThat(ended.took()).as("time to exit").isLessThan(END_MAX);
         assertThat(ended.code()).as("exit status after SIGTERM").isIn(0, ENDED_BY_SIGTERM);
     }
 

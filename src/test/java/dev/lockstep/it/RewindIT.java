@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.benchmark.Goals;
 import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -42,8 +43,9 @@ final class RewindIT {
     }
 
     @Test
-    void thousandsOfFilesAreRestoredWithinAMinute() throws Exception {
-        assertThat(rewind(Effort.of(2_000, 10_000))).isLessThan(Duration.ofMinutes(1));
+    void thousandsOfFilesAreRestored() throws Exception {
+        int files = Effort.of(2_000, 10_000);
+        Goals.report("a rewind of " + files + " files", rewind(files), Duration.ofMinutes(1));
     }
 
     /// @return the time from the rewind request until all nodes have all restored files

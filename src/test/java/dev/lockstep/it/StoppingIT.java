@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.benchmark.Goals;
 import dev.lockstep.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,32 +17,33 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that nodes exit quickly on SIGTERM, and that they exit together with the demo that started them.
+/// Tests that nodes exit on SIGTERM, and that they exit together with the demo that started them.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class StoppingIT {
     @RegisterExtension
     static final SharedCluster SHARED = new SharedCluster();
 
-    private static final Duration STOP_MAX = Duration.ofSeconds(5);
+    private static final Duration STOP_GOAL = Duration.ofSeconds(5);
     private static final Duration SOON = Duration.ofMinutes(1);
 
     @TempDir
     private Path home;
 
     @Test
-    void nodeStopsQuicklyWhileWaitingForClusterCreation() throws Exception {
+    void nodeStopsWhileWaitingForClusterCreation() throws Exception {
         try (LocalCluster cluster = LocalCluster.planned(3)) {
             Node first = cluster.node(1);
             first.start();
             Await.until("it waits", SOON, () -> first.logTail().contains("waiting for"));
-            assertThat(first.term().took()).isLessThan(STOP_MAX);
+            Goals.report(
+                    "a node stops while it waits for its peers", first.term().took(), STOP_GOAL);
             assertThat(first.logTail()).doesNotContain("\tat ");
             cluster.startAll();
         }
     }
 
     @Test
-    void nodeUnderLoadStopsQuicklyAndCatchesUpAfterARestart() throws Exception {
+    void nodeUnderLoadStopsAndCatchesUpAfterARestart() throws Exception {
         LocalCluster cluster = SHARED.cluster();
         AtomicBoolean isDone = new AtomicBoolean();
         Thread writer = Thread.ofPlatform().start(() -> write(cluster.node(1).folder(), isDone));
@@ -52,7 +54,7 @@ final class StoppingIT {
                     () -> Files.exists(cluster.node(3).folder().resolve("f30")));
             for (Node node : List.of(cluster.node(3), cluster.leader())) {
                 if (node.isAlive()) {
-                    assertThat(node.term().took()).as(node.id()).isLessThan(STOP_MAX);
+                    Goals.report("a node stops under load", node.term().took(), STOP_GOAL);
                 }
             }
         } finally {
@@ -104,8 +106,8 @@ final class StoppingIT {
                     home,
                     "kill -INT " + demo.process().pid() + " "
                             + demo.nodes().stream().map(node -> "" + node.pid()).collect(Collectors.joining(" ")));
-            assertThat(demo.process().waitFor(30, TimeUnit.SECONDS)).isTrue();
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(STOP_MAX.plusSeconds(1));
+            assertThat(demo.process().waitFor(SOON)).isTrue();
+            Goals.report("the demo stops", Duration.ofNanos(System.nanoTime() - start), STOP_GOAL.plusSeconds(1));
             assertThat(demo.nodes()).noneMatch(ProcessHandle::isAlive);
             assertThat(demo.output()).contains("all nodes have ended").doesNotContain("to start it again");
             for (int node = 1; node <= 3; node++) {

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.benchmark.Goals;
 import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -285,10 +286,12 @@ final class StorageErrorsIT {
             area.write(other, "fast-" + i, content);
             area.awaitContent(cluster.node(3), "fast-" + i, content);
         }
-        Duration took = Duration.ofNanos(System.nanoTime() - begin);
-        System.out.println("50 edits beside a follower whose disk takes half a second: " + took);
         // If the edits waited for the slow disk, each of the 50 would take at least half a second.
-        assertThat(took).isLessThan(Duration.ofSeconds(12));
+        Goals.report(
+                "50 edits beside a follower with a slow disk",
+                Duration.ofNanos(System.nanoTime() - begin),
+                Duration.ofSeconds(12));
+        editsArriveWhileTheDiskIsFrozen();
         area.awaitSameAndKept(SOON);
         for (Node node : List.of(other, cluster.node(3))) {
             node.term();
@@ -298,6 +301,16 @@ final class StorageErrorsIT {
         cluster.awaitSame(SOON.multipliedBy(3));
         area.awaitContent(victim, "slow", new SelfDescribing("slow", 1, 1_000).bytes());
         oldFilesAreWhole();
+    }
+
+    /// No write to a frozen disk returns, so an edit that waited for the victim would never arrive.
+    private void editsArriveWhileTheDiskIsFrozen() throws Exception {
+        Shell.in(home, "fsfreeze --freeze '" + disk.root() + "'");
+        try {
+            goesOnWithoutTheVictim(10, 1_000);
+        } finally {
+            Shell.in(home, "fsfreeze --unfreeze '" + disk.root() + "'");
+        }
     }
 
     /// The file is truncated repeatedly while the node is reading it.

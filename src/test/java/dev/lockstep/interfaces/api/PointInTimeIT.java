@@ -177,12 +177,14 @@ final class PointInTimeIT {
         assertThat(made.path("left")).isEmpty();
         node().sync();
         Awaitility.await()
+                .ignoreExceptions()
                 .untilAsserted(() -> assertThat(texts(team)).containsExactly("notes notes", "photos", "plan old"));
         assertThat(node().folder().resolve("other")).exists();
 
         assertThat(made.path("undo").asLong()).isGreaterThanOrEqualTo(now);
         rewound("team", "{\"to\": " + made.path("undo").asString() + ", \"plan\": false}");
         Awaitility.await()
+                .ignoreExceptions()
                 .untilAsserted(
                         () -> assertThat(texts(team)).containsExactly("added text", "old-notes notes", "plan new"));
     }

@@ -23,7 +23,7 @@ import java.util.Optional;
 
 /// One end of a transfer in a test: a content store with its folder and state directory.
 final class Side implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final NativeFolderRoot state;
     private final NativeFolderRoot folder;

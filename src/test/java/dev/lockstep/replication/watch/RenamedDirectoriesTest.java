@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Renames directories before the watcher has read the events about them. Afterwards, an edit in any directory
 /// must be reported with its correct path.
 class RenamedDirectoriesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int PERMITS = 1_000_000;
 
     @TempDir

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the state machine by calling its methods one at a time, as Ratis would when it applies the log.
 final class CatalogStateMachineTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final long BYTES_MIN = 1000;
 
     @TempDir

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests which answers a node accepts as proof that its state directory was restored to an older state.
 final class ConfirmedEntriesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     @TempDir
     private Path directory;

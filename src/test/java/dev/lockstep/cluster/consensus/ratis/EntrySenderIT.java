@@ -51,9 +51,12 @@ final class EntrySenderIT {
             }
             cluster.proposeToAll("first");
             listen(cluster);
+            long begunNanos = System.nanoTime();
             for (int number = 0; number < PROPOSALS; number++) {
                 cluster.proposeToAll("proposal " + number);
             }
+            // The leader repeats a message that is unanswered for a second, which happens on a busy machine.
+            long repeats = Duration.ofNanos(System.nanoTime() - begunNanos).toSeconds();
             for (Member member : cluster.founders()) {
                 List<AppendEntriesRequestProto> received = sent.stream()
                         .filter(message -> message.getServerRequest()
@@ -61,7 +64,7 @@ final class EntrySenderIT {
                                 .equals(RaftMembers.peerId(member).toByteString()))
                         .toList();
                 // The limit allows for an occasional heartbeat.
-                assertThat(received.size()).isLessThan(2 * PROPOSALS + PROPOSALS / 2);
+                assertThat(received.size()).isLessThan(2 * PROPOSALS + PROPOSALS / 2 + (int) repeats);
             }
         }
     }

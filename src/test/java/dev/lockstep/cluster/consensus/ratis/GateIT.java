@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 /// Tests which callers can reach the log of a real server, and which warnings are logged about refused callers.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class GateIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     @TempDir
     private Path home;
@@ -70,9 +70,12 @@ final class GateIT {
     }
 
     private List<String> told() {
-        return List.copyOf(told.list).stream()
-                .map(event -> String.valueOf(event.getKeyValuePairs()))
-                .toList();
+        // The appender holds this lock while it adds an event.
+        synchronized (told) {
+            return told.list.stream()
+                    .map(event -> String.valueOf(event.getKeyValuePairs()))
+                    .toList();
+        }
     }
 
     /// Two real nodes are not a majority of five, even if one of them also answers at the address of a third

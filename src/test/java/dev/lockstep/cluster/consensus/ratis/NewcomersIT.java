@@ -33,6 +33,7 @@ final class NewcomersIT {
     @BeforeEach
     void start() throws IOException {
         cluster = new RatisCluster(home, 1000);
+        cluster.setElectionTimeout(RatisCluster.STABLE_LEADER);
         for (Member member : cluster.founders()) {
             cluster.start(member);
         }

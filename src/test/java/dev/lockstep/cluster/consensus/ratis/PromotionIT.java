@@ -1,5 +1,7 @@
 package dev.lockstep.cluster.consensus.ratis;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -11,7 +13,9 @@ import dev.lockstep.cluster.consensus.MemberChange;
 import dev.lockstep.cluster.consensus.MemberChange.Standing;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -29,8 +33,9 @@ final class PromotionIT {
     private Path home;
 
     /// Ratis logs the new member list while it holds the server's lock (the lock of the `Division`). This log
-    /// filter blocks Ratis at that point until the election thread is waiting for the same lock.
-    private record UntilElectionThreadWaits(RaftServer.Division division) {
+    /// filter blocks Ratis at that point until the election thread is waiting for the same lock. If
+    /// [LearnersTimer] has stopped that thread, as it should, there is nothing to wait for.
+    private record UntilElectionThreadWaits(RaftServer.Division division, AtomicBoolean hasWaited) {
         private TurboFilter filter() {
             return new TurboFilter() {
                 @Override
@@ -42,19 +47,21 @@ final class PromotionIT {
                         Object @Nullable [] parameters,
                         @Nullable Throwable thrown) {
                     if (format != null && format.contains("set configuration") && Thread.holdsLock(division)) {
-                        while (isElectionThreadAwake()) {
+                        while (electionThreads().anyMatch(state -> state != Thread.State.BLOCKED)) {
                             LockSupport.parkNanos(POLL_NANOS);
                         }
+                        hasWaited.set(true);
                     }
                     return FilterReply.NEUTRAL;
                 }
             };
         }
 
-        private boolean isElectionThreadAwake() {
+        private Stream<Thread.State> electionThreads() {
             String name = division.getMemberId() + "-FollowerState";
             return Thread.getAllStackTraces().keySet().stream()
-                    .anyMatch(thread -> thread.getName().equals(name) && thread.getState() != Thread.State.BLOCKED);
+                    .filter(thread -> thread.getName().equals(name))
+                    .map(Thread::getState);
         }
     }
 
@@ -74,8 +81,10 @@ final class PromotionIT {
             cluster.await(
                     "the learner has the entry",
                     () -> cluster.state(newcomer).commands().contains("second"));
+            AtomicBoolean hasWaited = new AtomicBoolean();
             logs.addTurboFilter(
-                    new UntilElectionThreadWaits(((RatisConsensus) cluster.log(newcomer)).division).filter());
+                    new UntilElectionThreadWaits(((RatisConsensus) cluster.log(newcomer)).division, hasWaited)
+                            .filter());
 
             change(cluster, newcomer, Standing.VOTER);
 
@@ -83,6 +92,7 @@ final class PromotionIT {
             cluster.await(
                     "the new voter has the entry",
                     () -> cluster.state(newcomer).commands().contains("third"));
+            assertThat(hasWaited).as("the filter has intercepted the promotion").isTrue();
         } finally {
             logs.resetTurboFilterList();
         }

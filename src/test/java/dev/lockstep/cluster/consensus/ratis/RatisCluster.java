@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
@@ -36,6 +37,9 @@ import org.awaitility.core.ConditionTimeoutException;
 public final class RatisCluster extends LogCluster {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration FIRST_ELECTION = Duration.ofSeconds(10);
+    /// An election timeout for tests that need a stable leader. With the default, a busy machine causes elections.
+    public static final Duration STABLE_LEADER = Duration.ofSeconds(2);
+
     private static final int SEGMENT_BYTES_MAX = 4096;
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
 
@@ -107,11 +111,16 @@ public final class RatisCluster extends LogCluster {
                 members(1, List.of()).getFirst().address());
     }
 
-    /// Returns the current leader, and throws if there is none.
+    /// Waits until a founder is the leader, and returns it.
     public Member leader() {
-        return founders.stream()
-                .filter(member -> log(member).status().role() == RaftRole.LEADER)
-                .findFirst()
+        return Awaitility.await("there is a leader")
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> founders.stream()
+                                .filter(member -> log(member).status().role() == RaftRole.LEADER)
+                                .findFirst(),
+                        Optional::isPresent)
                 .orElseThrow();
     }
 
@@ -142,7 +151,7 @@ public final class RatisCluster extends LogCluster {
     }
 
     /// Sets the minimum election timeout for the nodes that are started after this call.
-    void setElectionTimeout(Duration silence) {
+    public void setElectionTimeout(Duration silence) {
         silenceMillis = (int) silence.toMillis();
     }
 

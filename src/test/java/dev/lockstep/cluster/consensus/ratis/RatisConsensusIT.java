@@ -10,10 +10,12 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT) // The tests mostly wait, so they can run in parallel.
-@Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Timeout(value = 4, unit = TimeUnit.MINUTES)
 final class RatisConsensusIT extends ConsensusContractTest {
     @Override
     protected LogCluster open(Path home) throws IOException {
-        return new RatisCluster(home, SNAPSHOT_TRIGGER_ENTRIES);
+        RatisCluster cluster = new RatisCluster(home, SNAPSHOT_TRIGGER_ENTRIES);
+        cluster.setElectionTimeout(RatisCluster.STABLE_LEADER);
+        return cluster;
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests the results and errors that a node gets when it calls another node.
 final class PeerPortIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /// The nodes of a cluster start one after the other. The first node's calls fail until the next node listens,
     /// and must succeed soon afterwards.

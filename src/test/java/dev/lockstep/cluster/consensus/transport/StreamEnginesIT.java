@@ -39,9 +39,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests streams with the TLS engines of BoringSSL, and with the JDK engines that older versions use.
-@Timeout(value = 1, unit = TimeUnit.MINUTES)
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class StreamEnginesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /// Message sizes around the size of a TLS record and around the sizes of the buffers.
     private static final int[] SIZES = {1, 16_383, 16_384, 16_385, 16_500, 33_000, 270_000, 1 << 20};

@@ -74,7 +74,7 @@ final class DockerPluginIT {
     }
 
     private static ConditionFactory await() {
-        return Awaitility.await().atMost(Duration.ofSeconds(20));
+        return Awaitility.await().atMost(Duration.ofMinutes(1));
     }
 
     private static Path directory(String volume) {
@@ -291,7 +291,7 @@ final class DockerPluginIT {
             boolean isCopied = Files.notExists(last);
             for (int i = 0; isCopied && i < 10; i++) {
                 Files.writeString(directory(volume).resolve("file" + i), "text");
-                var _ = api.gather("volumes/" + volume, Duration.ofSeconds(20));
+                var _ = api.gather("volumes/" + volume, Duration.ofMinutes(1));
             }
             Files.writeString(last, "text");
             host.call("Unmount", volume, "id of " + host.socket());
@@ -304,7 +304,7 @@ final class DockerPluginIT {
         web1.call("Create", "empty");
         web1.call("Mount", "empty", "a");
         web1.close();
-        web2.start(Duration.ofSeconds(3));
+        web2.start(Duration.ofSeconds(15));
         long begunNanos = System.nanoTime();
         web2.call("Mount", "empty", "b");
         assertThat(Duration.ofNanos(System.nanoTime() - begunNanos)).isGreaterThan(Duration.ofSeconds(1));

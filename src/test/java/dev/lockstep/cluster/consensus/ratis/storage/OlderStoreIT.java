@@ -40,6 +40,7 @@ final class OlderStoreIT {
     @Test
     void nodeCatchesUpFromABackupWithoutALeaderChange() throws IOException {
         try (RatisCluster cluster = new RatisCluster(home, 1000)) {
+            cluster.setElectionTimeout(RatisCluster.STABLE_LEADER);
             for (Member founder : cluster.founders()) {
                 cluster.start(founder);
             }
@@ -157,9 +158,9 @@ final class OlderStoreIT {
             cluster.start(nodes.behind);
             Awaitility.await("there is no leader")
                     .during(ELECTIONS)
-                    .atMost(ELECTIONS.multipliedBy(2))
-                    .until(() -> Stream.of(nodes.older, nodes.behind)
-                            .noneMatch(member -> cluster.log(member).status().role() == RaftRole.LEADER));
+                    .failFast(() -> Stream.of(nodes.older, nodes.behind)
+                            .anyMatch(member -> cluster.log(member).status().role() == RaftRole.LEADER))
+                    .until(() -> true);
             cluster.start(nodes.knowing);
             nodes.assertNothingLost();
         }

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.benchmark.Goals;
 import dev.lockstep.it.Counting.Count;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,18 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Counts the work that real nodes do per file during a bulk copy, and compares it with a budget. Unlike a
-/// duration, a count does not depend on the current speed of the machine. **Budgets may be lowered, but never
-/// raised.**
-///
-/// `./test` runs this class alone. On a busy machine, a node examines the same files more often, which raises the
-/// counts.
+/// Counts the work that real nodes do per file during a bulk copy. The counts depend on timing, because a busy
+/// machine batches files differently and examines them more often. `BudgetTest` has the counts that do not.
+/// **Goals may be lowered, but never raised.**
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-final class BudgetIT {
+final class CostMeasurement {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int FILES_IN_DIRECTORY = 100;
     private static final int SMALL_FILES = 3000;
@@ -43,10 +40,8 @@ final class BudgetIT {
 
     private record Budget(List<Double> origin, List<Double> receiver) {}
 
-    private final SoftAssertions budgets = new SoftAssertions();
-
     @Test
-    void systemCallsAndAllocationsPerFileStayWithinBudget() throws Exception {
+    void workPerFileInABulkCopy() throws Exception {
         // The first flag makes the JIT compiler start as early as it does by default. A later start would
         // slow the first copy and change the batch sizes. The second flag enables the flight recorder, which
         // counts the calls.
@@ -73,25 +68,21 @@ final class BudgetIT {
             assertThat(cluster.node(2).folder().resolve("medium/0/0")).hasSize(100_000);
             assertThat(cluster.node(2).folder().resolve("small")).doesNotExist();
         }
-        budgets.assertAll();
     }
 
-    private void count(LocalCluster cluster, Node writer, String name, String script, int files, Budget budget)
+    private static void count(LocalCluster cluster, Node writer, String name, String script, int files, Budget budget)
             throws Exception {
         Counting origin = Counting.begin(writer, cluster.home().resolve(name + "-origin.jfr"));
         Counting receiver =
                 Counting.begin(cluster.followers().getLast(), cluster.home().resolve(name + "-receiver.jfr"));
         run(cluster, writer, script);
-        judge(name + ", origin", origin.end(), files, budget.origin());
-        judge(name + ", receiver", receiver.end(), files, budget.receiver());
+        report(name + ", origin", origin.end(), files, budget.origin());
+        report(name + ", receiver", receiver.end(), files, budget.receiver());
     }
 
-    private void judge(String whose, Map<Count, Double> counts, int files, List<Double> budget) {
+    private static void report(String whose, Map<Count, Double> counts, int files, List<Double> budget) {
         Iterator<Double> most = budget.iterator();
-        counts.forEach((count, sum) -> {
-            System.out.printf("%s: %s %.2f%n", whose, count, sum / files);
-            budgets.assertThat(sum / files).as("%s: %s", whose, count).isLessThanOrEqualTo(most.next());
-        });
+        counts.forEach((count, sum) -> Goals.report(whose + ": " + count + " per file", sum / files, most.next()));
     }
 
     /// Runs a script, and waits until its changes are on all nodes. The method requests a `sync` only after the

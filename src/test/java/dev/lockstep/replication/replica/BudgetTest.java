@@ -1,0 +1,202 @@
+package dev.lockstep.replication.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.benchmark.MethodCalls;
+import dev.lockstep.replication.watch.Hint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Gatherers;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/// Counts the work that the control loop does per file, and compares it with a budget. The test advances the loop
+/// step by step, so the counts do not depend on the speed of the machine. They include the catalog, and the
+/// encoding and decoding of commits in [SoloFolder].
+///
+/// **Budgets may be lowered, but never raised.**
+@Isolated // The flight recorder counts the calls of all threads.
+final class BudgetTest {
+    private static final int FILES = 300;
+    private static final int FILES_PER_COMMIT = 50;
+    private static final int SMALL_BYTES = 4_000;
+    private static final int MEDIUM_BYTES = 100_000;
+    private static final List<String> STORE_READS = List.of(
+            "dev.lockstep.disk.index.MemoryIndexStore::get",
+            "dev.lockstep.disk.index.MemoryIndexStore::scan",
+            "dev.lockstep.cluster.catalog.store.MemoryStore$MapRecords::get",
+            "dev.lockstep.cluster.catalog.store.MemoryStore$MapRecords::scan");
+
+    private final List<String> paths = PeerFiles.paths("site", FILES, 100);
+    private SoloFolder solo;
+    private Path recorded;
+
+    /// The work per file.
+    private record Work(double systemCalls, double storeReads, double hashPasses, double comparisons) {
+        void assertWithin(Work budget) {
+            System.out.println(this);
+            assertThat(systemCalls).as("system calls").isLessThanOrEqualTo(budget.systemCalls);
+            assertThat(storeReads).as("store reads").isLessThanOrEqualTo(budget.storeReads);
+            assertThat(hashPasses).as("hash passes").isLessThanOrEqualTo(budget.hashPasses);
+            assertThat(comparisons).as("comparisons").isLessThanOrEqualTo(budget.comparisons);
+        }
+    }
+
+    @BeforeEach
+    void start(@TempDir Path home) throws IOException {
+        recorded = home.resolve("calls.jfr");
+        solo = new SoloFolder(home);
+        // With this clock, no file is so new that the node has to read it again after a tick of the file system's
+        // clock.
+        solo.wallClock = () -> Instant.now().plus(Duration.ofMinutes(1));
+        var _ = new PeerFiles(solo);
+        for (String path : paths) {
+            Files.createDirectories(solo.folder.resolve(path).getParent());
+        }
+        solo.start();
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        solo.close();
+    }
+
+    @Test
+    void proposingSmallFilesStaysWithinBudget() throws IOException {
+        write(SMALL_BYTES);
+
+        Work work = count(() -> hint(Hint.Cause.CLOSED));
+
+        assertCommitted(SMALL_BYTES);
+        work.assertWithin(new Work(6.5, 5.5, 2.0, 1.0));
+    }
+
+    @Test
+    void proposingMediumFilesStaysWithinBudget() throws IOException {
+        write(MEDIUM_BYTES);
+
+        Work work = count(() -> hint(Hint.Cause.CLOSED));
+
+        assertCommitted(MEDIUM_BYTES);
+        work.assertWithin(new Work(7.5, 6.5, 1.0, 1.0));
+    }
+
+    @Test
+    void proposingDeletionsStaysWithinBudget() throws IOException {
+        write(SMALL_BYTES);
+        solo.awaitSettled();
+        for (String path : paths) {
+            Files.delete(solo.folder.resolve(path));
+        }
+
+        Work work = count(() -> hint(Hint.Cause.DELETED));
+
+        assertThat(paths)
+                .noneMatch(path -> solo.catalog
+                        .read(view -> view.find(RelativePath.of(path)))
+                        .isPresent());
+        work.assertWithin(new Work(6.5, 6.5, 0.0, 1.0));
+    }
+
+    @Test
+    void writingCommittedSmallFilesStaysWithinBudget() throws IOException {
+        List<Runnable> commits = paths.stream()
+                .gather(Gatherers.windowFixed(FILES_PER_COMMIT))
+                .map(this::creation)
+                .toList();
+
+        Work work = count(() -> commits.forEach(Runnable::run));
+
+        assertThat(solo.files()).hasSize(FILES);
+        work.assertWithin(new Work(8.5, 4.5, 2.0, 0.0));
+    }
+
+    @Test
+    void applyingCommittedDeletionsStaysWithinBudget() throws IOException {
+        write(SMALL_BYTES);
+        solo.awaitSettled();
+        List<List<Change>> commits = paths.stream()
+                .map(this::deletion)
+                .gather(Gatherers.windowFixed(FILES_PER_COMMIT))
+                .toList();
+
+        Work work = count(() -> commits.forEach(solo::peerCommits));
+
+        assertThat(solo.files()).isEmpty();
+        work.assertWithin(new Work(12.5, 11.5, 0.0, 0.0));
+    }
+
+    private Work count(Runnable cause) throws IOException {
+        try (Recording recording = new Recording()) {
+            String methods = String.join(
+                    ";",
+                    MethodCalls.SYSTEM_CALL,
+                    MethodCalls.HASH_PASS,
+                    MethodCalls.COMPARISON,
+                    String.join(";", STORE_READS));
+            recording.enable(MethodCalls.EVENT).with("period", "endChunk").with("filter", methods);
+            recording.start();
+            cause.run();
+            solo.pass(Duration.ofSeconds(3));
+            recording.stop();
+            recording.dump(recorded);
+        }
+        MethodCalls calls = new MethodCalls(RecordingFile.readAllEvents(recorded));
+        return new Work(
+                calls.sum(List.of(MethodCalls.SYSTEM_CALL)) / (double) FILES,
+                calls.sum(STORE_READS) / (double) FILES,
+                calls.sum(List.of(MethodCalls.HASH_PASS)) / (double) FILES,
+                calls.sum(List.of(MethodCalls.COMPARISON)) / (double) FILES);
+    }
+
+    private void write(int sizeBytes) throws IOException {
+        for (String path : paths) {
+            Files.writeString(solo.folder.resolve(path), text(path, sizeBytes));
+        }
+    }
+
+    private static String text(String path, int sizeBytes) {
+        return path + " ".repeat(sizeBytes - path.length());
+    }
+
+    private void hint(Hint.Cause cause) {
+        paths.forEach(path -> solo.replica().hint(new Hint.Dirty(RelativePath.of(path), cause)));
+    }
+
+    private void assertCommitted(int sizeBytes) {
+        assertThat(paths).allMatch(path -> solo.entry(path).content().equals(SoloFolder.file(text(path, sizeBytes))));
+    }
+
+    /// Prepares a commit of another node, so that the work of that node is not counted.
+    private Runnable creation(List<String> files) {
+        String[] texts = files.stream().map(path -> text(path, SMALL_BYTES)).toArray(String[]::new);
+        List<Change> changes = files.stream().map(this::put).toList();
+        return () -> solo.peerCommits(changes, texts);
+    }
+
+    private Change put(String path) {
+        Content file = SoloFolder.file(text(path, SMALL_BYTES));
+        return new Change.Put(solo.entryPath(path), Optional.empty(), Revision.NONE, file, new Attributes(0644, 0));
+    }
+
+    private Change deletion(String path) {
+        Entry entry = solo.entry(path);
+        return new Change.Delete(entry.id(), entry.revision(), solo.entryPath(path));
+    }
+}
