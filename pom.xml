@@ -44,8 +44,6 @@
     <!-- The number of test JVMs that run in parallel. Integration tests spend a third of their time waiting. -->
     <unit.forks>1C</unit.forks>
     <it.forks>1.5C</it.forks>
-    <!-- The number of rounds and seeds in the tests: quick, all or soak. -->
-    <lockstep.effort>quick</lockstep.effort>
     <!-- JaCoCo's agent, in the profile `coverage`. -->
     <coverage.flags/>
     <checks.skip>false</checks.skip>
@@ -595,9 +593,6 @@
           <forkCount>${unit.forks}</forkCount>
           <runOrder>alphabetical</runOrder>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <systemPropertyVariables>
-            <lockstep.effort>${lockstep.effort}</lockstep.effort>
-          </systemPropertyVariables>
           <argLine>@{coverage.flags} ${jvm.flags} ${memory.flags} ${jit.flags}</argLine>
           <environmentVariables>
             <LC_ALL>C.UTF-8</LC_ALL>
@@ -619,7 +614,6 @@
           <runOrder>alphabetical</runOrder>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
-            <lockstep.effort>${lockstep.effort}</lockstep.effort>
             <lockstep.it.flags>${lockstep.it.flags}</lockstep.it.flags>
           </systemPropertyVariables>
           <!-- The C2 compiler stays enabled for the hottest loops. Without it, hashing a whole folder takes ten times as long. -->

@@ -78,9 +78,9 @@ class Run:
         self.write()
         self.recover()
         self.await_equal_folders()
-        # Without enough inotify watches, each of these commands scans the whole folder.
+        # Without enough inotify watches, `sync` scans the whole folder.
         self.watch("sync", lambda: self.writer.command("sync", "--all", "--timeout", str(int(self.timeout))))
-        self.watch("verify", lambda: self.writer.command("verify", "--timeout", str(int(self.timeout))))
+        self.watch("verify", lambda: self.writer.command("verify"))
 
     def prepare(self) -> None:
         for node in self.nodes:

@@ -12,7 +12,7 @@ public enum Effort {
     SOAK;
 
     private static final Effort CHOSEN =
-            valueOf(System.getProperty("lockstep.effort", "all").toUpperCase(Locale.ROOT));
+            valueOf(System.getProperty("lockstep.effort", "quick").toUpperCase(Locale.ROOT));
 
     public static int of(int quick, int all, int soak) {
         return switch (CHOSEN) {

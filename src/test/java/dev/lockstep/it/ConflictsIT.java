@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class ConflictsIT {
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster();
+    static final SharedCluster SHARED = new SharedCluster().embedding(1, 2);
 
     private static final Duration SOON = Duration.ofMinutes(1);
 

@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class IgnoreIT {
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster();
+    static final SharedCluster SHARED = new SharedCluster().embedding(1, 2);
 
     private static final Duration SOON = Duration.ofSeconds(30);
 

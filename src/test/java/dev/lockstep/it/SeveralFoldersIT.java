@@ -78,7 +78,7 @@ final class SeveralFoldersIT {
 
         Files.move(home.resolve("unmounted"), home.resolve("disk"));
         awaitReady(photosPort);
-        Await.until("all is well", SOON, () -> run("status --check").code() == 0);
+        Await.byCommand("all is well", SOON, () -> run("status --check").code() == 0);
         Await.until("the metrics say so", SOON, () -> metrics(sharedPort).contains(sample("quorum", photos, 1)));
         assertThat(metrics(photosPort)).doesNotContain("lockstep_folder_");
 
@@ -143,11 +143,11 @@ final class SeveralFoldersIT {
         done("folders stop " + photos);
         assertThat(run("folders remove " + photos).output()).contains("other servers may still depend on");
         done("folders start " + photos);
-        Await.until(
+        Await.byCommand(
                 "the first node is no longer a member",
                 SOON,
                 () -> run("members remove one" + config).code() == 0);
-        Await.until(
+        Await.byCommand(
                 "the folder can be removed",
                 SOON,
                 () -> run("folders remove " + photos).code() == 0);

@@ -32,7 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class UploadsIT {
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster();
+    static final SharedCluster SHARED = new SharedCluster().embedding(2, 3);
 
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final int CLIENTS = 20;

@@ -117,11 +117,11 @@ public final class LoneNode implements AutoCloseable {
         sync();
     }
 
-    /// Waits until all changes in the folder are committed, and returns a log index at which all of these changes
-    /// are committed.
+    /// Waits until all changes in the folder are committed and all commits are written to the folder. Returns
+    /// a log index that includes these changes.
     public long sync() throws IOException, InterruptedException {
         return JsonMapper.shared()
-                .readTree(post("/v1/sync", "{}").body())
+                .readTree(post("/v1/sync", "{\"all\": true}").body())
                 .path("index")
                 .asLong();
     }
