@@ -7,7 +7,6 @@ import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.linux.Errno;
-import dev.lockstep.replication.order.OrderRules;
 import dev.lockstep.replication.watch.Hint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -186,18 +185,19 @@ final class LargeFolderTest {
     }
 
     @Test
-    void fileThatCannotBeDownloadedStopsBlockingLaterFiles() throws Exception {
+    void fileThatCannotBeDownloadedForAMinuteStopsBlockingNewFiles() throws Exception {
         solo.start();
-        peer.withheld.add(paths.getFirst());
-        peer.commit(paths.getFirst());
-        solo.pass(Duration.ofSeconds(1));
-        solo.peerCreates("uploads/DONE", "done");
-        solo.pass(Duration.ofSeconds(1));
+        peer.withheld.add("uploads/lost");
+        peer.commit("uploads/lost");
+        solo.peerCreates("uploads/early", "early");
+        solo.pass(Duration.ofSeconds(5));
         assertThat(solo.files()).isEmpty();
 
-        solo.pass(Duration.ofNanos(2 * OrderRules.SLOW_NANOS_MAX));
+        solo.pass(Duration.ofMinutes(2));
+        solo.peerCreates("uploads/late", "late");
+        solo.pass(Duration.ofSeconds(5));
 
-        assertThat(solo.files()).containsOnlyKeys("uploads/DONE");
+        assertThat(solo.files()).containsOnlyKeys("uploads/early", "uploads/late");
     }
 
     @Test
