@@ -35,6 +35,9 @@
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dkeystore.pkcs12.keyPbeIterationCount=1 -Dkeystore.pkcs12.certPbeIterationCount=1 -Dkeystore.pkcs12.macIterationCount=1</jvm.flags>
     <!-- Tests finish before the C2 compiler pays off, so they need half the CPU time without it. -->
     <jit.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</jit.flags>
+    <!-- Integration tests keep C2 for the hottest loops, because hashing a folder takes ten times as long without it. All other
+         code stays in C1, where collecting a profile for C2 would cost a fifth of the time of an embedded node. -->
+    <it.jit.flags>-XX:+UseSerialGC -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000 -XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileBranches -XX:-C1ProfileCalls -XX:-C1ProfileCheckcasts -XX:-C1ProfileInlinedCalls -XX:-C1ProfileVirtualCalls -XX:TypeProfileLevel=0</it.jit.flags>
     <!-- Page faults and TLB misses are expensive in a virtual machine. Huge pages save about a tenth of the processor time. -->
     <memory.flags>-XX:+UseTransparentHugePages</memory.flags>
     <!-- Options for the short-lived processes that integration tests start. Compiling their methods early would cost more than it saves.
@@ -616,8 +619,7 @@
           <systemPropertyVariables>
             <lockstep.it.flags>${lockstep.it.flags}</lockstep.it.flags>
           </systemPropertyVariables>
-          <!-- The C2 compiler stays enabled for the hottest loops. Without it, hashing a whole folder takes ten times as long. -->
-          <argLine>@{coverage.flags} ${jvm.flags} ${memory.flags} -XX:+UseSerialGC -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000</argLine>
+          <argLine>@{coverage.flags} ${jvm.flags} ${memory.flags} ${it.jit.flags}</argLine>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <environmentVariables>
             <LC_ALL>C.UTF-8</LC_ALL>

@@ -21,6 +21,8 @@ if [ ! -d "$built" ]; then
   mkdir -- "$sources"
   git archive "$commit" | tar --extract --directory "$sources"
   sed -i -e '/<arg>-Xplugin:ErrorProne/d' -e 's|<arg>-Werror</arg>|<arg>-J-XX:TieredStopAtLevel=1</arg>|' "$sources"/pom*.xml
+  # These options also reach the compiler, which runs in a process of its own.
+  export JAVA_TOOL_OPTIONS='-XX:+UseSerialGC -XX:+UseTransparentHugePages -Xms700m'
   # In 1.0.0 and later, identify.sh writes the version. -Dexec.skip below skips that script, so run it here.
   if [ -x "$sources/scripts/build/version.sh" ]; then
     (cd -- "$sources" && scripts/build/identify.sh "$(scripts/build/version.sh)" src/main/resources/build.properties)
