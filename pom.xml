@@ -42,8 +42,9 @@
     <memory.flags>-XX:+UseTransparentHugePages</memory.flags>
     <!-- Options for the short-lived processes that integration tests start. Compiling their methods early would cost more than it saves.
          The processes can share the memory pages of the ahead-of-time cache only if it is not mapped at a random address.
-         With the flight recorder, each node parses its settings when Ratis registers an MBean; packages do not contain it. -->
-    <lockstep.it.flags>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0 -XX:-PrintWarnings -XX:-FlightRecorder ${memory.flags}</lockstep.it.flags>
+         With the flight recorder, each node parses its settings when Ratis registers an MBean; packages do not contain it.
+         Verifying classes and generating accessors for reflection also slow down each start. -->
+    <lockstep.it.flags>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0 -XX:-PrintWarnings -XX:-FlightRecorder -XX:-BytecodeVerificationRemote -Djdk.reflect.useNativeAccessorOnly=true ${memory.flags}</lockstep.it.flags>
     <!-- The number of test JVMs that run in parallel. Integration tests spend a third of their time waiting. -->
     <unit.forks>1C</unit.forks>
     <it.forks>1.5C</it.forks>
@@ -353,6 +354,11 @@
                      classfile: annotations of optional libraries that Ratis and Jetty were compiled with. -->
                 <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic</arg>
                 <arg>-Werror</arg>
+                <!-- These checks run long enough for C2 to pay off, if it inlines less than by default. -->
+                <arg>-J-XX:TieredStopAtLevel=4</arg>
+                <arg>-J-XX:FreqInlineSize=50</arg>
+                <arg>-J-XX:InlineSmallCode=500</arg>
+                <arg>-J-XX:MaxInlineLevel=6</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
