@@ -41,6 +41,7 @@ public record ConflictMerger(Edits edits, FolderHistory history, Uploads uploads
         ONE_AT_A_TIME.lockInterruptibly();
         try {
             MergedText text = MergedText.of(
+                    found.path().name().toString(),
                     read(found.path(), base, "the common version", lost -> CommonVersion.find(file, other, lost)),
                     new MergedText.Side(file, found.fileNode()),
                     new MergedText.Side(other, found.copyNode()));
@@ -112,7 +113,7 @@ public record ConflictMerger(Edits edits, FolderHistory history, Uploads uploads
         }
         if (merged.text().overlaps() > 0) {
             return new WriteResult.Refused(
-                    "both versions change the same lines; merge them in the dashboard, or keep one version");
+                    "both versions change the same lines or neighboring lines; merge them in the dashboard, or keep one version");
         }
         Bytes text = merged.text().bytes();
         Uploads.Body body = uploads.body(new ByteArrayInputStream(text.unsafeArray()), "", 0, text.size());

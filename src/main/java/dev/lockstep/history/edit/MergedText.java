@@ -18,9 +18,8 @@ import org.eclipse.jgit.diff.RawTextComparator;
 
 /// The result of a line-based three-way merge of a file and its conflict copy.
 ///
-/// JGit finds the changes of each side. Unlike Git, this merge accepts changes of neighboring lines, because the rows
-/// of a table are independent of each other. Changes overlap if they affect the same line, or if both sides insert
-/// different lines at the same position.
+/// As in `git merge-file`, the changes of the two sides conflict if they overlap or touch. Only the rows of a table are
+/// independent of their neighbors, unless a side has moved rows or rewritten all of them.
 ///
 /// @param bytes the merged text, in which each overlap is enclosed in the conflict markers that Git uses
 /// @param overlaps the number of places at which the two sides made different changes
@@ -56,6 +55,14 @@ public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, Lis
             return begin == end;
         }
 
+        /// Splits a change that replaces rows one for one, so that each row is compared with the other side separately.
+        Stream<Hunk> byRow() {
+            return lines.size() != end - begin
+                    ? Stream.of(this)
+                    : IntStream.range(0, lines.size())
+                            .mapToObj(i -> new Hunk(isOfFile, begin + i, begin + i + 1, List.of(lines.get(i))));
+        }
+
         /// Returns whether the position of this change relative to a later change is ambiguous. An insertion
         /// next to a change that adds lines, or that has one of the inserted lines, is ambiguous too. Both
         /// sides may then have added the same lines.
@@ -67,8 +74,13 @@ public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, Lis
         }
     }
 
-    static MergedText of(Bytes common, Side file, Side copy) throws Impossible {
-        return of(List.of(TextLines.of(common), TextLines.of(file.bytes()), TextLines.of(copy.bytes())), file, copy);
+    /// @param name the name of the file, which may show that it is a table
+    static MergedText of(String name, Bytes common, Side file, Side copy) throws Impossible {
+        return of(
+                name,
+                List.of(TextLines.of(common), TextLines.of(file.bytes()), TextLines.of(copy.bytes())),
+                file,
+                copy);
     }
 
     /// Refuses a text whose lines would need too much memory.
@@ -78,7 +90,7 @@ public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, Lis
         }
     }
 
-    private static MergedText of(List<TextLines> versions, Side file, Side copy) throws Impossible {
+    private static MergedText of(String name, List<TextLines> versions, Side file, Side copy) throws Impossible {
         // A spreadsheet mixes line endings on purpose if a cell has several lines, so they must not be unified.
         List<TextLines> compared = versions.stream().anyMatch(TextLines::isMixed)
                 ? versions.stream().map(TextLines::withReturnsInLines).toList()
@@ -87,13 +99,17 @@ public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, Lis
         TextLines ours = compared.get(1);
         TextLines theirs = compared.get(2);
         TextLines.Style style = TextLines.Style.merged(base.style(), ours.style(), theirs.style());
-        List<Hunk> hunks = Stream.concat(hunks(base, ours, true), hunks(base, theirs, false))
+        List<Hunk> changes = Stream.concat(hunks(base, ours, true), hunks(base, theirs, false))
+                .toList();
+        boolean isByRow = TableRows.areTables(name, compared) && !rearranges(changes, base);
+        List<Hunk> hunks = changes.stream()
+                .flatMap(change -> isByRow ? change.byRow() : Stream.of(change))
                 .sorted(Comparator.comparingInt(Hunk::begin).thenComparingInt(Hunk::end))
                 .toList();
         List<String> merged = new ArrayList<>();
         int overlaps = 0;
         int done = 0;
-        for (List<Hunk> group : groups(hunks)) {
+        for (List<Hunk> group : groups(hunks, isByRow)) {
             int begin = group.getFirst().begin();
             merged.addAll(base.lines().subList(done, begin));
             done = group.stream().mapToInt(Hunk::end).max().orElseThrow();
@@ -121,8 +137,7 @@ public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, Lis
         if (side.lines().stream().filter(line -> !known.contains(line)).count() > NEW_LINES_MAX) {
             throw new Impossible("one version has more than " + NEW_LINES_MAX + " changed lines");
         }
-        return diff(raw(base), raw(side)).stream()
-                .flatMap(MergedText::byLine)
+        return CertainDiff.of(base.lines(), side.lines(), diff(raw(base), raw(side))).stream()
                 .map(edit -> new Hunk(
                         isOfFile,
                         edit.getBeginA(),
@@ -144,25 +159,23 @@ public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, Lis
                 .getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /// Splits a change that replaces lines one for one, so that each line is compared with the other side
-    /// separately.
-    private static Stream<Edit> byLine(Edit edit) {
-        return edit.getLengthA() != edit.getLengthB()
-                ? Stream.of(edit)
-                : IntStream.range(0, edit.getLengthA())
-                        .mapToObj(i -> new Edit(
-                                edit.getBeginA() + i,
-                                edit.getBeginA() + i + 1,
-                                edit.getBeginB() + i,
-                                edit.getBeginB() + i + 1));
+    /// Returns whether a change moves a row, or replaces all rows as a new order of columns does.
+    private static boolean rearranges(List<Hunk> changes, TextLines base) {
+        Set<String> removed = changes.stream()
+                .flatMap(change -> base.lines().subList(change.begin(), change.end()).stream())
+                .collect(Collectors.toSet());
+        return changes.stream()
+                .anyMatch(change -> change.end() - change.begin()
+                                >= Math.max(2, base.lines().size())
+                        || !Collections.disjoint(removed, change.lines()));
     }
 
     /// Groups the sorted changes, so that overlapping changes are in the same group.
-    private static List<List<Hunk>> groups(List<Hunk> hunks) {
+    private static List<List<Hunk>> groups(List<Hunk> hunks, boolean isByRow) {
         List<List<Hunk>> groups = new ArrayList<>();
         Hunk furthest = null;
         for (Hunk hunk : hunks) {
-            if (furthest == null || !furthest.overlaps(hunk)) {
+            if (furthest == null || !(isByRow ? furthest.overlaps(hunk) : hunk.begin() <= furthest.end())) {
                 groups.add(new ArrayList<>());
             }
             groups.getLast().add(hunk);

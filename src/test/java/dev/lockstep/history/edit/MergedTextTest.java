@@ -34,8 +34,8 @@ final class MergedTextTest {
         "abcd, aXcd, abXcd, a<X=bX>cd, 1",
         "abcd, XbcX, YbcY, <X=Y>bc<X=Y>, 2"
     })
-    void changesAreTakenOverUnlessTheyOverlap(String base, String file, String copy, String expected, int overlaps)
-            throws Exception {
+    void changesOfATableAreTakenOverUnlessTheyOverlap(
+            String base, String file, String copy, String expected, int overlaps) throws Exception {
         MergedText merged = merge(lines(base), lines(file), lines(copy));
 
         assertThat(merged.bytes()
@@ -118,8 +118,36 @@ final class MergedTextTest {
                 .hasMessageContaining("different character encodings");
     }
 
+    /// A slash ends a line.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "notes.txt|a/b/c|X/b/c|a/Y/c|1",
+                "notes.txt|a/b/c|X/b/c|a/b/Y|0",
+                "app.yaml|a: 1/b: 1/c: 1|a: 2/b: 1/c: 1|a: 1/b: 2/c: 1|1",
+                "main.c|a();/b();/c();|x();/b();/c();|a();/y();/c();|1",
+                "prices.txt|a;1/b;1/c;1|a;2/b;1/c;1|a;1/b;2/c;1|0",
+                "quoted.csv|a,\"x,\"\"y\"/b,1/c,1|A,\"x,\"\"y\"/b,1/c,1|a,\"x,\"\"y\"/b,2/c,1|0",
+                "long-cell.csv|a,\"x/y\"/c,1|a,\"X/y\"/c,1|a,\"x/Y\"/c,1|1",
+                "new-column.csv|a,1/b,1|a,1,x/b,1,x|a,1/b,1/c,1|1",
+                "swapped-columns.csv|a,1/b,1|1,a/1,b|a,1/b,1/c,1|1"
+            })
+    void neighboringChangesAreMergedOnlyInATable(String name, String base, String file, String copy, int overlaps)
+            throws Exception {
+        Function<String, Bytes> text = lines -> Bytes.utf8(lines.replace('/', '\n'));
+
+        assertThat(MergedText.of(
+                                name,
+                                text.apply(base),
+                                new MergedText.Side(text.apply(file), "web1"),
+                                new MergedText.Side(text.apply(copy), "web2"))
+                        .overlaps())
+                .isEqualTo(overlaps);
+    }
+
     private static MergedText merge(Bytes base, Bytes file, Bytes copy) throws MergedText.Impossible {
-        return MergedText.of(base, new MergedText.Side(file, "web1"), new MergedText.Side(copy, "web2"));
+        return MergedText.of("table.csv", base, new MergedText.Side(file, "web1"), new MergedText.Side(copy, "web2"));
     }
 
     private static Bytes lines(String letters) {
