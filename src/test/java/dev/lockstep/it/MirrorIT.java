@@ -235,16 +235,69 @@ final class MirrorIT {
             change("echo lower > menu; echo 1 > renamed; echo 1 > edited");
             once(0);
             change("echo upper > MENU; mv renamed RENAMED; echo 2 > edited; ln -s menu link; echo x > 'what?'");
+
             assertThat(once(1)).contains("MENU is skipped", "link is skipped", "what? is skipped", "3 skipped");
             change("rm MENU link what*");
             once(0);
             assertThat(Shell.in(copy, "grep . *").lines())
                     .containsExactlyInAnyOrder("menu:lower", "RENAMED:1", "edited:2");
+
+            change("mkdir d; echo 1 > d/a; name=$(printf 'caf\\351'); echo 1 > $name; echo 1 > d/$name");
+            Shell.Ended second = Launch.command(
+                    home, (command().replace(" copy ", " copy/second ") + " --once --state copy/state").split(" "));
+            assertThat(second.output()).contains("d/caf\\xe9 is skipped", "2 skipped");
+            assertThat(copy.resolve("second/d/a")).hasContent("1");
         } finally {
             Await.until(
                     "the disk is unmounted",
                     SOON,
                     () -> Shell.in(home, "umount copy").isEmpty());
+        }
+    }
+
+    @Test
+    void singleRunSkipsADeletedFileThatDoesNotFit() throws Exception {
+        assumeTrue(Disk.isPossible(), "only root can mount a disk");
+        change("echo old > prices");
+        try (Disk _ = Disk.tmpfs(home, "copy", 2)) {
+            once(0);
+            change("head -c 3M /dev/urandom > film");
+            change("rm film; echo new > prices");
+            once(0);
+            assertThat(copy.resolve("prices")).hasContent("new");
+        }
+    }
+
+    @Test
+    void newCopyGetsTheModeOfTheDirectoryAndAMoreOpenOneGetsAWarning() throws Exception {
+        change("mv ../top ../away");
+        once(5);
+        assertThat(Shell.in(copy, "stat -c %a .")).isEqualTo("700\n");
+        Files.move(original.resolveSibling("away"), original);
+        change("chmod 750 .");
+        assertThat(once(0)).doesNotContain("warning");
+        assertThat(Shell.in(copy, "stat -c %a .; chmod 755 .")).isEqualTo("750\n");
+        assertThat(once(0)).contains("has mode 755, which is more open than 750");
+    }
+
+    @Test
+    void runningMirrorReadsARotatedSecretAndRunsItsCommandOnceForARelease() throws Exception {
+        change("echo 1 > first");
+        Shell.in(home, "echo 'ls site | wc -l >> ../runs' > count; chmod +x count; mkdir -p copy/__pycache__");
+        try (RunningMirror mirror = RunningMirror.start(home, command() + " --run ../count --exclude __pycache__")) {
+            mirror.awaitOutput("waiting for changes");
+            Files.writeString(home.resolve("secret"), node.grant(name, name + "/top"));
+            for (int i = 0; i < 5; i++) {
+                Path file = Path.of("site.releases/1/" + i);
+                change("mkdir -p site.releases/1; echo page > " + file);
+                Await.until("the file has arrived", SOON, () -> Files.exists(copy.resolve(file)));
+            }
+            change("ln -s site.releases/1 site");
+            Await.untilAsserted(
+                    "the command has run",
+                    SOON,
+                    () -> assertThat(home.resolve("runs")).hasContent("0\n5"));
+            assertThat(copy.resolve("__pycache__")).isDirectory();
         }
     }
 

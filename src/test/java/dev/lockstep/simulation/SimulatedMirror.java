@@ -10,6 +10,7 @@ import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.ignore.IgnoreRules;
 import dev.lockstep.interfaces.mirror.Mirror;
 import dev.lockstep.interfaces.mirror.MirrorDisk;
 import dev.lockstep.interfaces.mirror.MirrorEntry;
@@ -37,9 +38,10 @@ import org.jspecify.annotations.Nullable;
 /// - Before every disk operation, each path is as it was at the mirror's log index or after the next commit. So no
 ///   file is incomplete, no path steps back or is briefly missing, and commits are applied in order.
 /// - After every update, the copy equals the catalog at the mirror's log index.
-/// - Every local change is kept, and nothing else is.
+/// - Every local change is kept, and nothing else is. Only an excluded file may remain in the copy.
 final class SimulatedMirror implements DiskProcess {
     private static final Name KEPT = Name.of("kept");
+    private static final IgnoreRules EXCLUDED = IgnoreRules.parse(Bytes.utf8("local*[13579]"));
 
     private final RandomGenerator random;
     private final ReplayedSource source;
@@ -90,7 +92,10 @@ final class SimulatedMirror implements DiskProcess {
         Map<RelativePath, Content> kept = state.children.containsKey(KEPT)
                 ? contents(disk.there(state, RelativePath.ROOT.child(KEPT)))
                 : Map.of();
-        assertThat(kept.values())
+        Stream<Content> excluded = contents(folder).entrySet().stream()
+                .filter(one -> isExcluded(one.getKey()))
+                .map(Map.Entry::getValue);
+        assertThat(Stream.concat(kept.values().stream(), excluded))
                 .filteredOn(content -> !content.isDirectory())
                 .as("kept files")
                 .containsExactlyInAnyOrderElementsOf(localVersions);
@@ -103,7 +108,8 @@ final class SimulatedMirror implements DiskProcess {
                 : new Mirror(
                         new MirrorDisk(
                                 new SimulatedFolderRoot(this, disk, folder, Path.of("/copy")),
-                                new SimulatedFolderRoot(this, disk, state, Path.of("/state"))),
+                                new SimulatedFolderRoot(this, disk, state, Path.of("/state")),
+                                EXCLUDED),
                         source,
                         false,
                         InstantSource.fixed(Instant.EPOCH),
@@ -113,7 +119,7 @@ final class SimulatedMirror implements DiskProcess {
         index = Math.max(index, running.index());
         if (reverts) {
             running.revertLocalChanges();
-            editedPaths.clear();
+            editedPaths.removeIf(path -> !isExcluded(path));
         }
         Map<RelativePath, Object> expected = new TreeMap<>();
         Map<RelativePath, Object> actual = new TreeMap<>();
@@ -128,6 +134,10 @@ final class SimulatedMirror implements DiskProcess {
         expected.keySet().removeAll(editedPaths);
         actual.keySet().removeAll(editedPaths);
         assertThat(actual).as("the copy at %d", index).isEqualTo(expected);
+    }
+
+    private static boolean isExcluded(RelativePath path) {
+        return EXCLUDED.isIgnored(path, false);
     }
 
     /// Overwrites a file, or creates one next to another entry.

@@ -22,6 +22,8 @@ public enum Errno {
     NOT_REGULAR("it is not a regular file", -1),
     OTHER_DEVICE("it is on another file system", 18),
     NAME_TOO_LONG("the name is too long", 36),
+    /// The file system accepts only names in a certain encoding, as exFAT does.
+    INVALID_NAME("the name is not valid on this file system", 84),
     TOO_MANY_LINKS("too many links", 31),
     TOO_MANY_OPEN("too many open files", 24, 23),
     TOO_LARGE("the file is too large", 27),

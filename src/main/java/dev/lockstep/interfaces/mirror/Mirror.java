@@ -1,7 +1,10 @@
 package dev.lockstep.interfaces.mirror;
 
+import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.naming.LinkTargets;
+import dev.lockstep.base.model.naming.ReleasePaths;
 import dev.lockstep.disk.folder.FolderException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -46,6 +50,12 @@ public final class Mirror {
     private final SkippedPaths skipped;
     private final boolean adopts;
     private boolean isListingDue;
+    private ChangeCounts changes = new ChangeCounts(0, 0);
+
+    /// The numbers of updates that have changed the copy since the start.
+    ///
+    /// @param served the updates that did more than fill or delete a release to which no symlink points
+    public record ChangeCounts(long all, long served) {}
 
     /// The progress of the downloads for one update.
     public record DownloadProgress(int files, long bytes, long totalBytes) {
@@ -81,14 +91,11 @@ public final class Mirror {
         }
         try {
             return follow(source.changes(index(), state.isInterrupted() ? Duration.ZERO : patience));
-        } catch (MirrorSource.Outdated outdated) {
+        } catch (MirrorSource.Outdated | FolderException failure) {
+            // A version that cannot be written, for example to a full disk, may have been replaced or deleted since.
             isListingDue = true;
             list();
             return true;
-        } catch (FolderException diskFailure) {
-            // The file that cannot be written, for example to a full disk, may have been deleted since.
-            isListingDue = true;
-            throw diskFailure;
         }
     }
 
@@ -174,6 +181,8 @@ public final class Mirror {
             UpdateWriter writer = new UpdateWriter(disk, downloads, skipped, plan.operations());
             writer.build(update.position().index());
             state.begin(announcement(update, plan.operations()));
+            boolean isServed = plan.operations().stream().anyMatch(operation -> isServed(operation.path(), update));
+            changes = new ChangeCounts(changes.all() + 1, changes.served() + (isServed ? 1 : 0));
             stamps.putAll(writer.place());
             dispose();
         }
@@ -195,6 +204,20 @@ public final class Mirror {
                 update.removed(),
                 changed,
                 update.isComplete() && update.position().index() > index());
+    }
+
+    /// Returns false for a path in the releases of `lockstep publish`, unless it is in the current release.
+    private static boolean isServed(RelativePath path, TreeUpdate update) {
+        return ReleasePaths.symlinkOf(path)
+                .map(link -> Optional.ofNullable(update.entry(link))
+                        .flatMap(entry -> new LinkTargets(Bytes.EMPTY).of(link, entry.content()))
+                        .filter(path::startsWith)
+                        .isPresent())
+                .orElse(true);
+    }
+
+    public ChangeCounts changes() {
+        return changes;
     }
 
     private static StateRecord.Begun announcement(TreeUpdate update, List<UpdatePlan.PathOperation> operations) {
@@ -219,8 +242,8 @@ public final class Mirror {
     }
 
     public long files() {
-        return state.entries().values().stream()
-                .filter(entry -> !entry.isDirectory())
+        return state.entries().entrySet().stream()
+                .filter(one -> !one.getValue().isDirectory() && !disk.isExcluded(one.getKey(), one.getValue()))
                 .count();
     }
 

@@ -10,6 +10,7 @@ import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.DirectoryItem;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.ignore.IgnoredPaths;
 import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 import java.util.Collection;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param folder the copy that applications read
 /// @param state the mirror's private directory
-public record MirrorDisk(FolderRoot folder, FolderRoot state) {
+/// @param excluded the paths that the mirror neither copies nor changes
+public record MirrorDisk(FolderRoot folder, FolderRoot state, IgnoredPaths excluded) {
     /// Above this number of paths, syncing the whole file system is faster than syncing each path.
     private static final int SYNCED_SINGLY_MAX = 16;
 
@@ -31,11 +33,21 @@ public record MirrorDisk(FolderRoot folder, FolderRoot state) {
         try {
             return folder.stat(path);
         } catch (FolderException failure) {
-            if (failure.errno() == Errno.UNSUPPORTED || failure.errno() == Errno.NAME_TOO_LONG) {
+            if (failure.errno() == Errno.UNSUPPORTED
+                    || failure.errno() == Errno.NAME_TOO_LONG
+                    || failure.errno() == Errno.INVALID_NAME) {
                 return null;
             }
             throw failure;
         }
+    }
+
+    boolean isExcluded(RelativePath path, MirrorEntry entry) {
+        return excluded.isIgnored(path, entry.isDirectory());
+    }
+
+    boolean isExcluded(RelativePath path, @Nullable Stamp found) {
+        return found != null && excluded.isIgnored(path, found.kind() == Kind.DIRECTORY);
     }
 
     /// Returns whether an entry of the copy has this content. This reads the file.

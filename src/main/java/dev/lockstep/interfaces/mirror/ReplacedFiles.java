@@ -4,7 +4,9 @@ import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.RenameMode;
+import dev.lockstep.disk.folder.Renames;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.linux.Errno;
@@ -16,7 +18,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Disposes of the entries that an update has taken out of the copy. A file is deleted only if it has bytes that
-/// came from the server. Every other file is a local change, and is moved to `kept/TIME/PATH`.
+/// came from the server. Every other file is a local change, and is moved to `kept/TIME/PATH`. An excluded file
+/// returns to the copy if its directory was only replaced.
 ///
 /// Files are examined after they have left the copy, so a write just before the replacement is not missed.
 final class ReplacedFiles {
@@ -61,6 +64,9 @@ final class ReplacedFiles {
     /// @param path the path that the entry had in the copy
     private void dispose(RelativePath stored, RelativePath path) throws IOException {
         Stamp found = disk.state().stat(stored);
+        if (disk.isExcluded(path, found) && returnToCopy(stored, path)) {
+            return;
+        }
         if (found != null && found.kind() == Kind.DIRECTORY) {
             disposeDirectory(stored, path);
         } else if (found != null
@@ -72,6 +78,17 @@ final class ReplacedFiles {
         } else if (found != null) {
             keep(stored, path);
         }
+    }
+
+    private boolean returnToCopy(RelativePath stored, RelativePath path) throws IOException {
+        try {
+            boolean _ =
+                    Renames.toFree(new Location(disk.state(), stored, false), new Location(disk.folder(), path, true));
+        } catch (FolderException noSuchDirectory) {
+            return false;
+        }
+        disk.folder().fsyncDirectory(path.parent());
+        return true;
     }
 
     private void disposeDirectory(RelativePath stored, RelativePath path) throws IOException {

@@ -41,7 +41,7 @@ final class SkippedPaths {
         switch (failure.errno()) {
             case EXISTS -> report(path, COLLISION);
             // The FUSE driver for exFAT reports an invalid name as "not found".
-            case UNSUPPORTED, NAME_TOO_LONG, NOT_FOUND -> {
+            case UNSUPPORTED, NAME_TOO_LONG, INVALID_NAME, NOT_FOUND -> {
                 impossible.put(path, entry.changed());
                 report(path, "this file system cannot store it: " + failure.reason());
             }

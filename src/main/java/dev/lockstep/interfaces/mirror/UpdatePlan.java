@@ -7,6 +7,7 @@ import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.model.naming.LinkTargets;
+import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
@@ -117,7 +118,8 @@ final class UpdatePlan {
             return descents.getOrDefault(path, true);
         }
         MirrorEntry wanted = update.entry(path);
-        boolean descends = wanted != null && visit(path.parent()) && plan(path, wanted);
+        boolean descends =
+                wanted != null && !disk.isExcluded(path, wanted) && visit(path.parent()) && plan(path, wanted);
         descents.put(path, descends);
         return descends;
     }
@@ -203,6 +205,7 @@ final class UpdatePlan {
 
     private void build(RelativePath path, Effect effect) {
         SortedMap<RelativePath, MirrorEntry> subtree = update.subtree(path);
+        subtree.entrySet().removeIf(one -> disk.isExcluded(one.getKey(), one.getValue()));
         boolean linksOut = subtree.entrySet().stream()
                 .flatMap(one -> targets.of(one.getKey(), one.getValue().content()).stream())
                 .anyMatch(target -> !target.startsWith(path));
@@ -250,8 +253,8 @@ final class UpdatePlan {
         }
     }
 
-    private void remove(RelativePath path) {
-        if (skipped.isUnremovable(path)) {
+    private void remove(RelativePath path) throws FolderException {
+        if (skipped.isUnremovable(path) || (disk.excluded().isAny() && disk.isExcluded(path, disk.find(path)))) {
             return;
         }
         operations.add(new PathOperation(path, new TreeMap<>(), Effect.REMOVE, Phase.REMOVALS, Revision.NONE));

@@ -67,6 +67,9 @@ final class UpdateWriter {
                 if (!operation.isInPlace() && !TreeUpdate.isWithin(path, omitted)) {
                     built.add(slot(BUILD, number).resolve(path.relativeTo(operation.path())));
                     build(path, one.getValue(), built.getLast());
+                    if (omitted.contains(path)) {
+                        built.removeLast();
+                    }
                 }
             }
         }

@@ -4,7 +4,7 @@
 ///
 /// [dev.lockstep.interfaces.mirror.Mirror] describes the steps of an update.
 ///
-/// May use `content.read`, `folder`, `folder.metadata` and `linux`.
+/// May use `content.read`, `folder`, `folder.metadata`, `ignore` and `linux`.
 @NullMarked
 package dev.lockstep.interfaces.mirror;
 

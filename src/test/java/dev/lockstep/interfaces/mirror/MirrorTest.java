@@ -9,6 +9,7 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.disk.folder.NativeFolderRoot;
+import dev.lockstep.disk.ignore.IgnoreRules;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,7 +47,10 @@ final class MirrorTest implements MirrorSource {
 
     @BeforeEach
     void open() throws IOException {
-        disk = new MirrorDisk(NativeFolderRoot.open(copy), NativeFolderRoot.open(state));
+        disk = new MirrorDisk(
+                NativeFolderRoot.open(copy),
+                NativeFolderRoot.open(state),
+                IgnoreRules.parse(Bytes.utf8("__pycache__/")));
         put("blue", new Content.Directory());
         put("green", new Content.Directory());
         save("blue/page", "first");
@@ -143,6 +147,21 @@ final class MirrorTest implements MirrorSource {
 
         assertThat(copy.resolve(".lockstep")).doesNotExist();
         assertThat(warnings).containsExactly("warning: .lockstep is skipped: the name is reserved");
+    }
+
+    @Test
+    void excludedPathsAreNeitherCopiedNorChangedEvenIfTheirDirectoryIsReplaced() throws IOException {
+        Path cached = Files.writeString(
+                Files.createDirectory(copy.resolve("blue/__pycache__")).resolve("a.pyc"), "local");
+        advance();
+        put("blue", new Content.Directory());
+        put("blue/__pycache__", new Content.Directory());
+        save("blue/__pycache__/a.pyc", "from the server");
+        advance();
+
+        assertThat(cached).hasContent("local");
+        assertThat(downloads).containsExactly("blue/page");
+        assertThat(warnings).isEmpty();
     }
 
     private void advance() throws IOException {

@@ -42,12 +42,16 @@ final class HttpSource implements MirrorSource {
 
     private final MirrorServers servers;
     private final RelativePath top;
+    private final CopyMode mode;
+    private boolean isModeKnown;
     private long pastIndex;
     private int pastContents;
 
-    HttpSource(MirrorServers servers, RelativePath top) {
+    HttpSource(MirrorServers servers, RelativePath top, CopyMode mode) throws IOException {
         this.servers = servers;
         this.top = top;
+        this.mode = mode;
+        this.isModeKnown = top.isRoot() || mode.recall();
     }
 
     @Override
@@ -83,11 +87,17 @@ final class HttpSource implements MirrorSource {
         } else if (!entry.content().isDirectory()) {
             throw new Unsuitable("/" + top.resolve(path)
                     + " is a file or symlink on the server; mirror the directory that contains it");
+        } else if (path.isRoot() && !top.isRoot()) {
+            mode.follow(entry.mode());
+            isModeKnown = true;
         }
     }
 
     @Override
     public FeedPage changes(long since, Duration patience) throws IOException {
+        if (!isModeKnown) {
+            throw new Outdated("only a listing has the mode of the directory");
+        }
         HttpURLConnection response = getPast(
                 uri("changes", RelativePath.ROOT) + "?agreed=true&consistency=linearizable&since=" + since + "&wait="
                         + patience.toSeconds(),
@@ -107,13 +117,16 @@ final class HttpSource implements MirrorSource {
         }
     }
 
-    private Optional<EntryChange> change(JsonNode line) throws Outdated {
+    private Optional<EntryChange> change(JsonNode line) throws IOException {
         String what = line.path("what").asString();
         boolean isRemoval = what.equals("deleted") || what.equals("forgotten");
         Optional<RelativePath> path = Optional.of(path(line.path("path")));
         Optional<RelativePath> from = line.hasNonNull("from") ? Optional.of(path(line.path("from"))) : Optional.empty();
         if (Stream.concat(path.stream(), from.stream()).anyMatch(top::startsWith)) {
             if (what.equals("attributes") && from.isEmpty()) {
+                if (path.get().equals(top)) {
+                    mode.follow(entry(line).mode());
+                }
                 return Optional.empty();
             }
             throw new Outdated("the mirrored directory has been moved, replaced or deleted");

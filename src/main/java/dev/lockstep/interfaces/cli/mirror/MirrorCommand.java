@@ -4,6 +4,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.SavedText;
 import dev.lockstep.base.periodic.Periodic;
+import dev.lockstep.disk.ignore.IgnoreRules;
 import dev.lockstep.interfaces.api.request.PathParameter;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.PathArgument;
@@ -81,7 +82,7 @@ public final class MirrorCommand implements Callable<Integer> {
     @Option(
             names = "--ca-file",
             paramLabel = "FILE",
-            description = "Trust the certificate authorities in this PEM file instead of the public ones.")
+            description = "Trust the certificate authorities in this PEM file instead of those of the system.")
     private @Nullable Path authorityFile;
 
     @Option(names = "--once", description = "Exit as soon as the copy is up to date.")
@@ -99,6 +100,13 @@ public final class MirrorCommand implements Callable<Integer> {
             paramLabel = "COMMAND",
             description = "A shell command to run in the directory after files have changed.")
     private @Nullable String command;
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "PATTERN",
+            description =
+                    "Neither copy nor change the paths that match this pattern, in the syntax of .lockstepignore. Repeat the option for each pattern.")
+    private List<String> excluded = new ArrayList<>();
 
     @Option(
             names = "--theirs",
@@ -130,12 +138,12 @@ public final class MirrorCommand implements Callable<Integer> {
 
     private int run() throws IOException, InterruptedException {
         RelativePath top = path(url);
-        MirrorServers servers =
-                new MirrorServers(servers(top), new ServerTrust(fingerprints, authorityFile), secret(), new Random());
-        try (MirrorDirectories directories = MirrorDirectories.open(directory, state, adopts)) {
+        MirrorServers servers = new MirrorServers(
+                servers(top), new ServerTrust(fingerprints, authorityFile), this::secret, new Random());
+        try (MirrorDirectories directories = MirrorDirectories.open(directory, state, adopts, top, exclusions())) {
             Mirror mirror = new Mirror(
                     directories.disk(),
-                    new HttpSource(servers, top),
+                    new HttpSource(servers, top, directories.mode()),
                     adopts,
                     InstantSource.system(),
                     MirrorCommand::tell);
@@ -150,6 +158,15 @@ public final class MirrorCommand implements Callable<Integer> {
                 return ExitCode.OK;
             }
         }
+    }
+
+    private IgnoreRules exclusions() {
+        IgnoreRules rules = IgnoreRules.parse(Bytes.utf8(String.join("\n", excluded)));
+        if (!rules.problems().isEmpty()) {
+            throw new IllegalArgumentException("--exclude needs the syntax of .lockstepignore; "
+                    + rules.problems().getFirst());
+        }
+        return rules;
     }
 
     private List<URI> servers(RelativePath top) {

@@ -1,16 +1,23 @@
 package dev.lockstep.interfaces.cli.mirror;
 
+import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.NativeFolderRoot;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.ignore.IgnoreRules;
+import dev.lockstep.disk.ignore.IgnoredPaths;
 import dev.lockstep.disk.state.DirectoryLock;
+import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.mirror.Mirror;
 import dev.lockstep.interfaces.mirror.MirrorDisk;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
@@ -18,12 +25,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Creates, checks and locks the directories of a mirror.
-record MirrorDirectories(MirrorDisk disk, List<DirectoryLock> locks) implements AutoCloseable {
+record MirrorDirectories(MirrorDisk disk, CopyMode mode, List<DirectoryLock> locks) implements AutoCloseable {
     private static final String COPY = "mirror-copy";
+    private static final FileAttribute<?> PRIVATE =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     /// @param given the private directory, or null for `.lockstep` in the copy
     /// @param adopts whether a directory with other files may become a mirror
-    static MirrorDirectories open(Path copy, @Nullable Path given, boolean adopts) throws IOException {
+    /// @param top the server's directory. The root of the folder has no replicated mode
+    static MirrorDirectories open(
+            Path copy, @Nullable Path given, boolean adopts, RelativePath top, IgnoredPaths excluded)
+            throws IOException {
+        boolean isCreated = !top.isRoot() && !Files.exists(copy);
+        if (isCreated) {
+            Files.createDirectories(copy.toAbsolutePath().normalize().resolveSibling(""));
+            Files.createDirectories(copy, PRIVATE);
+        }
         Path directory = Files.createDirectories(copy).toRealPath();
         Path state = given == null
                 ? directory.resolve(FolderRoot.HIDDEN.toString())
@@ -35,10 +52,9 @@ record MirrorDirectories(MirrorDisk disk, List<DirectoryLock> locks) implements 
         if (folder.isMarked()) {
             throw new IOException(directory + " is the folder of a node; choose another directory");
         }
-        requireUsable(directory, state, adopts);
-        Files.createDirectories(
-                state, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        MirrorDisk disk = new MirrorDisk(folder, NativeFolderRoot.open(state));
+        requireUsable(directory, state, adopts, excluded);
+        Files.createDirectories(state, PRIVATE);
+        MirrorDisk disk = new MirrorDisk(folder, NativeFolderRoot.open(state), excluded);
         Stamp opened = Objects.requireNonNull(disk.state().stat(RelativePath.ROOT));
         Stamp hidden = given == null ? folder.stat(FolderRoot.HIDDEN) : opened;
         if (hidden == null || hidden.kind() != Kind.DIRECTORY || hidden.inode() != opened.inode()) {
@@ -51,7 +67,11 @@ record MirrorDirectories(MirrorDisk disk, List<DirectoryLock> locks) implements 
         if (given != null) {
             requireSameCopy(directory, state);
         }
-        return new MirrorDirectories(disk, locks);
+        CopyMode mode = new CopyMode(directory, state.resolve(CopyMode.FILE), LogFormat::tell);
+        if (isCreated) {
+            mode.noteCreated();
+        }
+        return new MirrorDirectories(disk, mode, locks);
     }
 
     private static DirectoryLock lock(Path directory) throws IOException {
@@ -61,34 +81,40 @@ record MirrorDirectories(MirrorDisk disk, List<DirectoryLock> locks) implements 
 
     /// Ties a private directory outside the copy to that copy, so that a wrong path cannot take over other files.
     private static void requireSameCopy(Path directory, Path state) throws IOException {
-        Path link = state.resolve(COPY);
-        if (!Files.isSymbolicLink(link)) {
-            Files.createSymbolicLink(link, directory);
-        } else if (!Files.readSymbolicLink(link).equals(directory)) {
-            throw new IOException(state + " is the state of " + Files.readSymbolicLink(link)
-                    + "; choose another --state, or delete " + link + " if the copy has moved");
+        Path note = state.resolve(COPY);
+        if (!Files.exists(note, LinkOption.NOFOLLOW_LINKS)) {
+            new DurableFiles().write(note, Bytes.utf8(directory.toString()));
+        }
+        // Version 1.1 used a symlink, which file systems such as exFAT cannot store.
+        Path noted = Files.isSymbolicLink(note) ? Files.readSymbolicLink(note) : Path.of(Files.readString(note));
+        if (!noted.equals(directory)) {
+            throw new IOException(state + " is the state of " + noted + "; choose another --state, or delete " + note
+                    + " if the copy has moved");
         }
     }
 
-    private static void requireUsable(Path directory, Path state, boolean adopts) throws IOException {
+    private static void requireUsable(Path directory, Path state, boolean adopts, IgnoredPaths excluded)
+            throws IOException {
         if (Mirror.hasState(state)) {
             return;
         }
-        if (Files.isDirectory(state) && hasEntries(state) && !Files.isSymbolicLink(state.resolve(COPY))) {
+        if (Files.isDirectory(state)
+                && hasEntries(state, IgnoreRules.parse(Bytes.utf8("*" + COPY + "*\n*" + CopyMode.FILE + "*")))) {
             throw new IOException(
                     state + " contains files, but not the state of a mirror; move it away, or use --state");
         }
-        if (!adopts && hasEntries(directory)) {
+        if (!adopts && hasEntries(directory, excluded)) {
             throw new IOException(
                     directory
                             + " is not empty; add --theirs to make it equal to the server's directory, and to move differing files aside");
         }
     }
 
-    private static boolean hasEntries(Path directory) throws IOException {
+    private static boolean hasEntries(Path directory, IgnoredPaths excluded) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
-            return entries.anyMatch(
-                    entry -> FolderRoot.RESERVED.stream().noneMatch(name -> entry.endsWith(name.toString())));
+            return entries.filter(entry -> !excluded.isIgnored(
+                            RelativePath.of(String.valueOf(entry.getFileName())), Files.isDirectory(entry)))
+                    .anyMatch(entry -> FolderRoot.RESERVED.stream().noneMatch(name -> entry.endsWith(name.toString())));
         }
     }
 

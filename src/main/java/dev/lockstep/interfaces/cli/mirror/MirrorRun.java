@@ -25,7 +25,7 @@ final class MirrorRun {
     private static final int SCAN_SHARE = 50;
 
     private static final Duration SCAN_EVERY_MAX = Duration.ofMinutes(10);
-    private static final Duration HOOK_RETRY = Duration.ofSeconds(20);
+
     private static final int RETRY_SHARE = 10;
     private static final int PROBLEMS_MAX = 100;
 
@@ -39,7 +39,7 @@ final class MirrorRun {
     private final Set<String> problems = new HashSet<>();
 
     private long scanNanos = System.nanoTime();
-    private long hookNanos = System.nanoTime();
+    private final RunDebouncer debouncer = new RunDebouncer(System::nanoTime);
 
     /// @param hook runs the user's command, and returns whether it has succeeded
     MirrorRun(
@@ -66,6 +66,9 @@ final class MirrorRun {
             try {
                 // The second request for changes also tells the server that this mirror is no longer behind.
                 if (mirror.advance(Duration.ZERO) && round(Duration.ZERO)) {
+                    if (mirror.isHookDue()) {
+                        runHook();
+                    }
                     tell.accept(summary());
                     return mirror.isHookDue() || mirror.skippedEntries() > 0 ? ExitCode.FAILED : ExitCode.OK;
                 }
@@ -108,7 +111,11 @@ final class MirrorRun {
             }
             long begunNanos = System.nanoTime();
             try {
-                if (round(isWaiting ? POLL : Duration.ZERO) && !isWaiting) {
+                boolean isCurrent = round(isWaiting ? pollTimeout() : Duration.ZERO);
+                if (isCurrent) {
+                    runHookIfDue();
+                }
+                if (isCurrent && !isWaiting) {
                     tell.accept(summary() + "; waiting for changes");
                     isWaiting = true;
                 }
@@ -133,27 +140,34 @@ final class MirrorRun {
                             SCAN_EVERY.toNanos(),
                             SCAN_EVERY_MAX.toNanos());
         }
-        if (isCurrent) {
-            runHookIfDue();
-        }
         servers.succeeded();
         problems.clear();
         return isCurrent;
     }
 
+    /// The server counts whole seconds, so the time until the next run is rounded up.
+    private Duration pollTimeout() {
+        return mirror.isHookDue()
+                ? Collections.min(
+                        List.of(POLL, debouncer.delay(mirror.changes()).plusMillis(999)))
+                : POLL;
+    }
+
     private void runHookIfDue() throws InterruptedException {
-        if (!mirror.isHookDue() || !Polling.left(hookNanos).isZero()) {
-            return;
+        if (mirror.isHookDue() && debouncer.delay(mirror.changes()).isZero()) {
+            runHook();
         }
+    }
+
+    private void runHook() throws InterruptedException {
         try {
             if (hook.run()) {
                 mirror.hookSucceeded();
-                return;
             }
         } catch (IOException failure) {
             tell.accept("the command of --run will be repeated: " + failure.getMessage());
         }
-        hookNanos = System.nanoTime() + HOOK_RETRY.toNanos();
+        debouncer.ran(!mirror.isHookDue());
     }
 
     /// Waits after a failure. If the servers are not its cause, each attempt costs them a complete listing, so the

@@ -27,9 +27,11 @@ final class MirrorServers {
 
     private final List<URI> servers;
     private final ServerTrust trust;
-    private final String secret;
+    private final SecretSource secrets;
+    private final ProxySettings proxies = new ProxySettings(System.getenv());
     private final RandomGenerator random;
     private final String id = UUID.randomUUID().toString();
+    private String secret;
     private int current;
     private int failures;
     private Duration retryAfter = Duration.ZERO;
@@ -51,10 +53,17 @@ final class MirrorServers {
         }
     }
 
-    MirrorServers(List<URI> servers, ServerTrust trust, String secret, RandomGenerator random) {
+    @FunctionalInterface
+    interface SecretSource {
+        String read() throws IOException;
+    }
+
+    MirrorServers(List<URI> servers, ServerTrust trust, SecretSource secrets, RandomGenerator random)
+            throws IOException {
         this.servers = List.copyOf(servers);
         this.trust = trust;
-        this.secret = secret;
+        this.secrets = secrets;
+        this.secret = secrets.read();
         this.random = random;
     }
 
@@ -64,10 +73,9 @@ final class MirrorServers {
     /// @param patience the time that the server needs in addition to an ordinary request
     HttpURLConnection get(String target, long offset, Duration patience) throws IOException {
         URI server = servers.get(current);
-        HttpURLConnection request =
-                (HttpURLConnection) server.resolve(target).toURL().openConnection();
+        HttpURLConnection request = proxies.open(server.resolve(target));
         if (request instanceof HttpsURLConnection secure) {
-            trust.applyTo(secure);
+            trust.applyTo(secure, servers);
         }
         request.setInstanceFollowRedirects(false);
         request.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
@@ -77,13 +85,32 @@ final class MirrorServers {
         if (offset > 0) {
             request.setRequestProperty("Range", "bytes=" + offset + "-");
         }
-        int status = status(request, server.getRawAuthority());
+        int status = status(
+                request,
+                server.getRawAuthority()
+                        + proxies.proxyFor(server)
+                                .map(proxy -> " (through the proxy " + proxy.getHost() + ")")
+                                .orElse(""));
         if (status == HttpURLConnection.HTTP_OK || status == HttpURLConnection.HTTP_PARTIAL) {
             return request;
+        }
+        if (status == HttpURLConnection.HTTP_UNAUTHORIZED && hasNewSecret()) {
+            request.disconnect();
+            return get(target, offset, patience);
         }
         retryAfter = Duration.ofSeconds(Math.clamp(
                 request.getHeaderFieldLong("Retry-After", 0), retryAfter.toSeconds(), 2 * PAUSE_MAX.toSeconds()));
         throw new ServerFailure(status, server.getRawAuthority() + " answers " + status + ": " + reason(request), null);
+    }
+
+    private boolean hasNewSecret() {
+        String refused = secret;
+        try {
+            secret = secrets.read();
+        } catch (IOException | IllegalArgumentException unusable) {
+            // The file may be in the middle of an update. It is read again after the next refusal.
+        }
+        return !secret.equals(refused);
     }
 
     private static int status(HttpURLConnection request, String server) throws ServerFailure {

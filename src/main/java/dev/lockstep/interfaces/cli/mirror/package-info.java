@@ -2,7 +2,7 @@
 /// package `mirror` decides about the files.
 ///
 /// May use `api.json`, `api.request`, `cli.client`, `cli.hooks`, `cli.text`, `folder`, `folder.metadata`,
-/// `mirror` and `state`.
+/// `ignore`, `mirror` and `state`.
 @NullMarked
 package dev.lockstep.interfaces.cli.mirror;
 

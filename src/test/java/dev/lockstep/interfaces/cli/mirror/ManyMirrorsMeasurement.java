@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.cli.mirror;
 
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.ignore.IgnoreRules;
 import dev.lockstep.interfaces.mirror.Mirror;
 import java.io.IOException;
 import java.net.URI;
@@ -37,11 +38,12 @@ public final class ManyMirrorsMeasurement {
             MirrorServers servers = new MirrorServers(
                     List.of(URI.create(arguments[0])),
                     new ServerTrust(List.of(arguments[1]), null),
-                    arguments[2],
+                    () -> arguments[2],
                     new Random(number));
-            MirrorDirectories directories = MirrorDirectories.open(Path.of(arguments[4], "" + number), null, false);
-            HttpSource source = new HttpSource(
-                    servers, RelativePath.of(original.getFileName().toString()));
+            RelativePath top = RelativePath.of(original.getFileName().toString());
+            MirrorDirectories directories =
+                    MirrorDirectories.open(Path.of(arguments[4], "" + number), null, false, top, IgnoreRules.NONE);
+            HttpSource source = new HttpSource(servers, top, directories.mode());
             Mirror mirror = new Mirror(directories.disk(), source, false, InstantSource.system(), tell);
             runs.add(new MirrorRun(mirror, servers, directories, () -> arrivals.add(System.nanoTime()), tell));
         }
