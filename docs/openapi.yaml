@@ -432,6 +432,10 @@ paths:
         - $ref: '#/components/parameters/path'
         - {name: list, in: query, schema: {type: string, enum: [back, older, moved, gone, lost, disputed]}, description: 'Makes the field `some` of the plan list up to 1,000 files of this kind, instead of a few examples'}
         - {name: offset, in: query, schema: {type: integer, default: 0}, description: The number of files that `list` skips}
+        - {name: what, in: query, schema: {type: string}, description: 'Undoes only the changes of this kind, as the journal names it. The body must have `node`'}
+        - {name: who, in: query, schema: {type: string}, description: 'With `what`: the user who made the changes. By default, only changes without a known user are undone'}
+        - {name: shallow, in: query, schema: {type: boolean}, description: 'With `what`: undoes only the changes of files directly in the directory'}
+        - {name: detached, in: query, schema: {type: boolean}, description: Continues the rewind if the connection is lost}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/Rewind'}}}
@@ -443,7 +447,7 @@ paths:
             application/x-ndjson: {schema: {$ref: '#/components/schemas/RewindProgress'}}
         '404': {$ref: '#/components/responses/Error', description: The path does not exist and has no history}
         '409': {$ref: '#/components/responses/Error', description: Another rewind is in progress on this node}
-        '410': {$ref: '#/components/responses/Error', description: The history does not reach back to that point in time}
+        '410': {$ref: '#/components/responses/Error', description: 'The history does not reach back to that point in time, or a rewind to that time would delete files of the first import'}
         '503': {$ref: '#/components/responses/Error', description: The cluster has no quorum}
         '507': {$ref: '#/components/responses/Error', description: A server does not have enough free space for the restored files}
         default: {$ref: '#/components/responses/Error'}
@@ -488,6 +492,7 @@ paths:
         '200':
           description: 'The plan. If `plan` is false, the response has only the field `index`'
           content: {application/json: {schema: {$ref: '#/components/schemas/Erasure'}}}
+        '400': {$ref: '#/components/responses/Error', description: '`olderThan` is a log index that does not exist yet'}
         '404': {$ref: '#/components/responses/Error', description: The history has no record of a file at the path}
         '409': {$ref: '#/components/responses/Error', description: 'A member runs a version of Lockstep that does not support erasing, or another erasure is in progress'}
         '503': {$ref: '#/components/responses/Error', description: The cluster has no quorum}
@@ -580,7 +585,7 @@ paths:
       summary: 'Acquire, renew or release a lock'
       description: >-
         Choose a random `id`, and send all requests to the same node. Every request may be repeated. `acquire` does not
-        wait; once it is granted, call `/v1/gather` for the path. Then send `renew` every 2 seconds. Your lease ends 10
+        wait; once it is granted, call `/v1/gather/PATH?lock=true`. Then send `renew` every 2 seconds. Your lease ends 10
         seconds after you sent the last request that was granted, and your work must have stopped 5 seconds later.
         `release` waits until this node has committed the files at and below the path, and `abandon` does not wait.
         `record` stores the time of a run, which `perMillis` refers to. A guest needs write permission for the path.
@@ -782,6 +787,8 @@ paths:
       parameters:
         - $ref: '#/components/parameters/path'
         - {name: until, in: query, schema: {type: string, enum: [placed, committed], default: placed}, description: 'With `committed`, the request does not wait until the changes are in the folder of this node'}
+        - {name: lock, in: query, schema: {type: boolean}, description: 'Treats the path as the name of a lock. The request then follows symlinks, and does not wait for members that are known to be silent'}
+        - {name: predecessor, in: query, schema: {type: string}, description: 'With `lock`: the node of the last holder, which is waited for even if it is known to be silent'}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/Gather'}}}
@@ -1577,6 +1584,7 @@ components:
         current: {type: integer, description: 'The number of current files, which are not erased'}
         shared: {type: array, items: {type: string}, description: The first 100 other paths that have the same content as an erased version. They keep that content}
         hasMoreShared: {type: boolean}
+        otherReleases: {type: array, items: {type: string}, description: The first 100 corresponding paths in other releases of a published directory. They are not erased}
         index: {type: integer, description: The log index at which the erasure was committed}
     ClusterHistory:
       description: Times are milliseconds since 1970, or 0 if no server has reported them.
@@ -2390,6 +2398,7 @@ components:
             properties:
               url: {type: string}
               fingerprint: {type: string, description: The SHA-256 hash of the server's certificate}
+              namedUrl: {type: string, description: 'The URL with a name from the certificate, unless the certificate is self-signed'}
     NewCredential:
       type: object
       required: [name, role]

@@ -359,7 +359,7 @@ async function uploads() {
         await everywhere(page, 'day-activity');
         await line.getByRole('button', { name: /^Undo/ }).click();
         await page.getByRole('button', { name: 'Undo them' }).click();
-        await done(page, /Undone. 1 other failed: scans\/scan 7.jpg has revision/);
+        await done(page, /Undone. 1 other failed: scans\/scan 7.jpg: was changed/);
         assert.deepEqual(names('scans'), ['first', 'scan 7.jpg']);
         await close(page);
     });

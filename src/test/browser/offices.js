@@ -1,5 +1,5 @@
 // Tests conflicts, pictures and the graphs in the dashboard against a real cluster of two nodes.
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -208,10 +208,30 @@ async function everyday() {
     });
 }
 
+async function largeUndo() {
+    await task('one Undo restores 3,000 deleted files, even if the page is closed', async () => {
+        const paths = Array.from({ length: 3000 }, (_, i) => `uploads/${i}.txt`);
+        paths.forEach(path => write(1, path, path));
+        await sync();
+        execFileSync('sh', ['-c', 'rm uploads/*'], { cwd: nodes[1].folder });
+        await sync();
+        const page = await visit('activity');
+        await page.getByRole('button', { name: 'Undo: deleted uploads/' }).click();
+        await page.getByRole('heading', { name: /Undo 3\D?000 changes/ }).waitFor();
+        await everywhere(page, 'offices-undo');
+        await Promise.all([page.waitForResponse(/v1\/rewind/), page.getByRole('button', { name: 'Undo them' }).click()]);
+        await close(page);
+        const deadline = Date.now() + 300_000;
+        while (readdirSync(at(1, 'uploads')).length < paths.length && Date.now() < deadline) await sync();
+        paths.forEach(path => assert.equal(readFileSync(at(1, path), 'utf8'), path));
+    });
+}
+
 export async function twoOffices() {
     try {
         await conflicts();
         await everyday();
+        await largeUndo();
     } finally {
         await Promise.all(nodes.map(({ process }) => process.kill('SIGKILL') && once(process, 'exit')));
         if (home) rmSync(home, { recursive: true });

@@ -5,10 +5,11 @@ import { day, directoryOf, link, many, minute, nameOf, versionsLink } from './fo
 import { attempt, confirm, say, sentence } from './dialog.js';
 import { crumbs, ifWriting, name, whyNot } from './parts.js';
 import { calmly, draw, hasMajority, state } from './state.js';
-import { each, told } from './work.js';
+import { during } from './deleted.js';
 import * as folder from './folder.js';
 
 const PAGE = 2_000;
+const LARGE_PAGE = 10_000;
 const SHOWN_STEP = 100;
 const NAMES_SHOWN = 50;
 /** Changes of the same kind by the same person share one row if they are less than this time apart. */
@@ -83,22 +84,23 @@ function area({ path, type }) {
     return rest.length || type === 'directory' ? first : '';
 }
 
-const belongTogether = (one, other) =>
-    ['what', 'node', 'who'].every(field => one[field] === other[field]) &&
-    !['moved', 'conflict', 'erased'].includes(one.what) &&
-    Math.abs(Date.parse(one.time) - Date.parse(other.time)) < TOGETHER_MILLIS &&
-    area(one) === area(other);
+const areClose = (one, other) => Math.abs(Date.parse(one.time) - Date.parse(other.time)) < TOGETHER_MILLIS;
+const isAlwaysAlone = line => ['moved', 'conflict', 'erased'].includes(line.what) || `${line.path}/` === directory;
+/** Only records with the same key can share a row. Other changes in between do not split the row. */
+const keyOf = line => JSON.stringify([line.what, line.node, line.who, area(line), isAlwaysAlone(line)]);
 
 function grouped(all) {
     const found = [];
-    const paths = new Set();
+    const growing = new Map();
     for (const line of all.filter(one => one.what !== 'attributes' || filter.what)) {
-        if (!found.length || paths.has(line.path) || !belongTogether(found.at(-1).at(-1), line)) {
-            found.push([]);
-            paths.clear();
+        let last = growing.get(keyOf(line));
+        if (!last || isAlwaysAlone(line) || last.paths.has(line.path) || !areClose(last.group.at(-1), line)) {
+            last = { group: [], paths: new Set() };
+            growing.set(keyOf(line), last);
+            found.push(last.group);
         }
-        found.at(-1).push(line);
-        paths.add(line.path);
+        last.group.push(line);
+        last.paths.add(line.path);
     }
     return found.map(group => ({ lines: group, newest: group[0], oldest: group.at(-1), tops: tops(group) }));
 }
@@ -112,33 +114,48 @@ function tops(group) {
 // ---- undo -----------------------------------------------------------------------------------------------------------
 
 /** Undoes one journal record. Later changes to the path are kept, regardless of who made them. */
-async function undoLine(line, { oldest, newest }) {
-    const { path, what, type, revision, index } = line;
+async function undoLine({ path, what, type, revision, index, node }) {
     const isFile = type !== 'directory';
-    if (isFile && what === 'deleted') return folder.restore(path, revision, null);
-    if (isFile && what === 'created') return folder.remove(path, revision);
-    const wish =
-        what === 'deleted' && index === newest.index && hasOlder && oldest === lines.at(-1)
-            ? { to: 'deletion' }
-            : { to: String((isFile ? index : oldest.index) - 1), now: isFile ? index : newest.index, keepNew: false };
-    const { left } = await folder.rewind(path, { ...wish, node: line.node });
-    if (left.length) throw new Refused(0, `${left[0].path} was not changed: ${left[0].reason}`);
-    return undefined;
+    if (isFile && what === 'deleted') await folder.restore(path, revision, null);
+    else if (isFile && what === 'created') await folder.remove(path, revision);
+    else return folder.rewind(path, { to: String(index - 1), now: index, keepNew: false, node });
+    return { done: 1, of: 1 };
 }
 
-function undo(group) {
-    const { tops: all, lines: every } = group;
+/** Undoes all records of a group with one request. The node finishes it even if the page is closed. */
+function undoGroup({ lines: all, oldest, newest }) {
+    const path = directory + area(newest);
+    const wish = { to: String(oldest.index - 1), now: newest.index, keepNew: false, node: newest.node };
+    const only = { what: newest.what, who: newest.who ?? '', shallow: !area(newest), detached: true  };
+    return during(path, all.length, onDone => folder.rewind(path, wish, onDone, only), 'Undoing');
+}
+
+/** Reads the whole group of a record. It may have grown since the list was loaded, or reach beyond the loaded part. */
+async function wholeGroup(line) {
+    let similar = [];
+    for (let page = {}; ;) {
+        const { changes } = await get(folder.url('journal', directory, { what: line.what, node: line.node, limit: LARGE_PAGE, ...page }));
+        similar = similar.concat(changes.filter(one => keyOf(one) === keyOf(line)));
+        const group = grouped(similar).find(one => one.lines.some(({ index, path }) => index === line.index && path === line.path));
+        if (group && !(changes.length && areClose(group.oldest, changes.at(-1)))) return group;
+        if (!changes.length) throw new Refused(0, 'The journal no longer has this change.');
+        page = { before: changes.at(-1).index };
+    }
+}
+
+async function undo(shown) {
+    const group = shown.isPart || isAlwaysAlone(shown.newest) ? shown : await wholeGroup(shown.newest);
     const go = async () => {
-        // A node runs only one rewind at a time, so only plain restores and deletions run in parallel.
-        const isPlain = all.every(line => line.type !== 'directory' && ['created', 'deleted'].includes(line.what));
-        const result = await each('Undoing', '', all, line => undoLine(line, group), isPlain ? undefined : 1);
-        say(told('Undone.', result));
+        const { done, of, left } = await (group.lines.length === 1 ? undoLine(group.newest) : undoGroup(group));
+        const first = done < of && `${left[0].path}: ${left[0].reason}.`;
+        if (!done) throw new Refused(0, `Nothing was undone. ${first || 'The files are ignored, or were already reverted.'}`);
+        say(first ? `Undone. ${many(of - done, 'other')} failed: ${first}` : 'Undone.');
         await read();
     };
-    if (every.length === 1) attempt(go);
+    if (group.lines.length === 1) await go();
     else
         confirm(
-            `Undo ${many(every.length, 'change')}?`,
+            `Undo ${many(group.lines.length, 'change')}?`,
             'The changes are reverted on all nodes. Files that were changed again later are left unchanged.',
             'Undo them',
             go,
@@ -169,7 +186,7 @@ function subject(group) {
         draw();
     };
     const files = all.filter(line => line.type !== 'directory').length;
-    const amount = html`<button class="amount" aria-expanded=${String(unfolded.has(key))} @click=${toggle}>${hasOlder && oldest === lines.at(-1) ? 'at least ' : ''}${files ? many(files, 'file') : many(all.length, 'item')}</button>`;
+    const amount = html`<button class="amount" aria-expanded=${String(unfolded.has(key))} @click=${toggle}>${hasOlder && areClose(oldest, lines.at(-1)) ? 'at least ' : ''}${files ? many(files, 'file') : many(all.length, 'item')}</button>`;
     const above = common(first);
     return first.length === 1
         ? html`${pathLink(first[0])} with ${amount}${single(group, key)}`
@@ -179,12 +196,12 @@ function subject(group) {
 const undoButton = group =>
     ['forgotten', 'dropped', 'undone', 'erased'].includes(group.newest.what)
         ? nothing
-        : ifWriting(html`<button aria-label="Undo: ${VERBS[group.newest.what]} ${group.tops[0].path}${group.tops.length > 1 ? ' and more' : ''}" ?disabled=${!hasMajority()} @click=${() => undo(group)}>Undo</button>`);
+        : ifWriting(html`<button aria-label="Undo: ${VERBS[group.newest.what]} ${group.tops[0].path}${group.tops.length > 1 ? ' and more' : ''}" ?disabled=${!hasMajority()} @click=${() => attempt(() => undo(group))}>Undo</button>`);
 
 function single(group, key) {
     if (!unfolded.has(key)) return nothing;
     const files = group.lines.filter(line => line.type !== 'directory');
-    const alone = line => ({ lines: [line], tops: [line], newest: line, oldest: line });
+    const alone = line => ({ lines: [line], tops: [line], newest: line, oldest: line, isPart: true });
     return html`<ol>
         ${files.slice(0, NAMES_SHOWN).map(line => html`<li>${pathLink(line)}${undoButton(alone(line))}</li>`)}
         ${files.length > NAMES_SHOWN ? html`<li class="soft">and ${many(files.length - NAMES_SHOWN, 'other')}</li>` : nothing}

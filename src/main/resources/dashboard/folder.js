@@ -103,10 +103,11 @@ export async function removeDirectory(path, seen) {
  *
  * @param wish `{to, node, keepNew}`
  * @param onDone gets the number of finished files and the total
- * @return `{left, back}`: the skipped files, and the request that undoes only this rewind
+ * @param query the parameters that limit the rewind to some changes
+ * @return `{done, of, left, back}`: the numbers of changes, the first skipped files, and the request that undoes only this rewind
  */
-export async function rewind(path, wish, onDone = () => {}) {
-    const response = await ask(`v1/rewind${path && '/'}${pathIn(path)}`, {
+export async function rewind(path, wish, onDone = () => {}, query = null) {
+    const response = await ask(`v1/rewind${path && '/'}${pathIn(path)}${query ? `?${new URLSearchParams(query)}` : ''}`, {
         method: 'POST',
         headers: { 'Content-Type': 'application/json' },
         body: JSON.stringify({ ...wish, plan: false }),
@@ -126,7 +127,7 @@ export async function rewind(path, wish, onDone = () => {}) {
     if (last.error || !last.undo)
         throw new Refused(0, last.error ?? 'The rewind was interrupted. Check the files and try again.');
     changedHere(path);
-    return { left: last.left, back: { to: String(last.undo), now: await logIndex(), keepNew: false } };
+    return { done: last.done, of: last.of, left: last.left, back: { to: String(last.undo), now: await logIndex(), keepNew: false } };
 }
 
 /** Restores the previous revision, or deletes the file if it had none. */

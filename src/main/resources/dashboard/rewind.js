@@ -16,6 +16,7 @@ const HOUR = 3_600_000;
 const WEEK = 2;
 const FORBIDDEN = 403;
 const CONFLICT = 409;
+const GONE = 410;
 const TRIES_MAX = 20;
 const PAUSE_MILLIS = 500;
 
@@ -90,6 +91,16 @@ async function readDeleted() {
 const wanted = () => at && JSON.stringify([directory, { to: at, node: node || null, keepNew: false, plan: true }]);
 let isPlanning = false;
 
+/** Returns the plan and a note. Before the end of the first import, only a rewind that deletes nothing is possible. */
+async function planWithNote(address, wish) {
+    try {
+        return [await post(address, wish), null];
+    } catch (refused) {
+        if (refused.status !== GONE) throw refused;
+        return [await post(address, { ...wish, keepNew: true }), 'Some files were imported only after that time, so no file is deleted.'];
+    }
+}
+
 /** Loads the plan. The node plans one rewind at a time, so this repeats until it has the latest slider position. */
 async function readPlan() {
     if (isPlanning) return;
@@ -98,9 +109,9 @@ async function readPlan() {
         const asked = wanted();
         const [path, wish] = JSON.parse(asked);
         try {
-            const found = await post(`v1/rewind${path && '/'}${folder.pathIn(path)}`, wish);
+            const result = await planWithNote(`v1/rewind${path && '/'}${folder.pathIn(path)}`, wish);
             done = asked;
-            if (asked === wanted()) [plan, problem] = [found, null];
+            if (asked === wanted()) [plan, problem] = result;
         } catch (refused) {
             // The node answers 409 while it plans a rewind for another user, so retry.
             const isBusy = refused.status === CONFLICT && tries++ < TRIES_MAX;
@@ -232,7 +243,7 @@ const all = () => (returning() ? many(returning(), 'file') : 'the directories');
 
 async function make() {
     const [path, time] = [directory, chosenTime()];
-    const wish = { to: String(plan.at), now: plan.now, node: node || null, keepNew };
+    const wish = { to: String(plan.at), now: plan.now, node: node || null, keepNew: keepNew || !!problem };
     const work = one => during(path || state.cluster.folder, 2, onDone => folder.rewind(path, one, onDone));
     const { left, back } = await work(wish);
     const text = `${path || 'The folder'} is as it was ${time ? moment(time) : 'then'}.`;
@@ -292,7 +303,7 @@ const changes = () =>
                               ${KINDS.map(kind)}
                           </tbody>
                       </table>
-                      ${isSame() && !plan.gone ? html`<p class="hint">Nothing has changed since that time.</p>` : nothing}
+                      ${problem || (isSame() && !plan.gone) ? html`<p class="hint">${problem ?? 'Nothing has changed since that time.'}</p>` : nothing}
                       ${whyNot()}
                       <footer class="bar">
                           ${plan.gone ? html`<label class="check"><input type="checkbox" .checked=${!keepNew} @change=${chooseKeep} /> Delete files created since then</label>` : html`<span></span>`}

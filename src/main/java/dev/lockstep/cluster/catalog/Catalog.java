@@ -54,6 +54,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -326,7 +327,13 @@ public final class Catalog implements AutoCloseable {
         /// @param node if not null, only the changes of this node are undone. An entry that another node
         ///     changed later keeps its current state
         /// @param scope temporary storage for the differences from the current tree
-        CatalogAsOf before(long since, @Nullable NodeId node, Workspace.Scope scope);
+        default CatalogAsOf before(long since, @Nullable NodeId node, Workspace.Scope scope) {
+            return before(since, node, _ -> true, scope);
+        }
+
+        /// @param only selects the changes of `node` that are undone. Its other changes count like those of another
+        /// node
+        CatalogAsOf before(long since, @Nullable NodeId node, Predicate<JournalLine> only, Workspace.Scope scope);
 
         /// Returns the ids of a node's former state directories that have been replaced. The node may not
         /// rejoin the cluster with any of these state directories.
@@ -671,6 +678,11 @@ public final class Catalog implements AutoCloseable {
     /// call this.
     public void flush() throws IOException {
         store.flush();
+    }
+
+    /// See [OrderedStore#purge].
+    public boolean purge() throws IOException, InterruptedException {
+        return store.purge();
     }
 
     @Override

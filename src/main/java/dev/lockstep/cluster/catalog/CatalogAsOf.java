@@ -20,6 +20,7 @@ import dev.lockstep.disk.index.Workspace;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The tree as it was at an earlier log index, or as it would be without the later changes of one node.
@@ -45,7 +46,7 @@ public final class CatalogAsOf {
     private final SpillingSet<EntryId> disputed;
 
     /// See [Catalog.View#before].
-    CatalogAsOf(StoreView now, long since, @Nullable NodeId node, Workspace.Scope scope) {
+    CatalogAsOf(StoreView now, long since, @Nullable NodeId node, Predicate<JournalLine> only, Workspace.Scope scope) {
         this.now = now;
         this.since = since;
         this.isThinned = since < now.journalSince();
@@ -55,7 +56,7 @@ public final class CatalogAsOf {
         if (node == null) {
             forEachChange(this::undoIfFirst);
         } else {
-            undoChangesOf(node, scope.map(Codec.ENTRY, Codec.REVISION));
+            undoChangesOf(node, only, scope.map(Codec.ENTRY, Codec.REVISION));
         }
     }
 
@@ -119,11 +120,14 @@ public final class CatalogAsOf {
     }
 
     /// @param deletedDirectories an empty map that this method uses as temporary storage
-    private void undoChangesOf(NodeId node, SpillingMap<EntryId, Revision> deletedDirectories) {
+    private void undoChangesOf(
+            NodeId node, Predicate<JournalLine> only, SpillingMap<EntryId, Revision> deletedDirectories) {
         forEachChange((position, line) -> {
             EntryId id = line.entry().id();
-            if (!line.by().node().equals(node)) {
-                if (undone.remove(id) != null) {
+            boolean isOwn = line.by().node().equals(node);
+            if (!isOwn || !only.test(line)) {
+                // Programs such as tar set the attributes in a second step, which belongs to the same change.
+                if (!(isOwn && line.what() == JournalLine.What.ATTRIBUTES) && undone.remove(id) != null) {
                     disputed.add(id);
                 }
             } else if (undone.get(id) == null && !disputed.contains(id)) {

@@ -38,6 +38,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Implements [Catalog.View] by reading from the catalog's key-value store.
@@ -366,8 +367,8 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     }
 
     @Override
-    public CatalogAsOf before(long since, @Nullable NodeId node, Workspace.Scope scope) {
-        return new CatalogAsOf(this, since, node, scope);
+    public CatalogAsOf before(long since, @Nullable NodeId node, Predicate<JournalLine> only, Workspace.Scope scope) {
+        return new CatalogAsOf(this, since, node, only, scope);
     }
 
     private Entry linked(Bytes id) {

@@ -13,6 +13,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.IndexStore.Write;
 import dev.lockstep.disk.owners.Owners;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -127,6 +128,11 @@ public final class FolderIndex implements AutoCloseable {
             workspace = new Workspace(store);
         }
         return workspace;
+    }
+
+    /// See [IndexStore#purge].
+    public void purge() throws IOException {
+        store.purge();
     }
 
     public HistoryNotes historyNotes() {

@@ -53,6 +53,9 @@ public interface IndexStore extends AutoCloseable {
     /// Makes all previous writes durable. In-memory stores do nothing.
     default void sync() throws IOException {}
 
+    /// Removes deleted and overwritten records from the store's files. In-memory stores do nothing.
+    default void purge() throws IOException {}
+
     @Override
     void close();
 

@@ -49,14 +49,24 @@ public final class Eraser {
         this.readPoint = new ReadPoint(consensus, catalog);
     }
 
-    /// @param untilIndex only versions that were superseded up to this log index are erased. The index may be
-    ///     higher than the current log index
+    /// @param untilIndex only versions that were superseded up to this log index are erased. [Long#MAX_VALUE]
+    ///     selects all old versions
     public ReadResult<ErasurePlan> plan(RelativePath path, long untilIndex) throws InterruptedException {
         if (readPoint.linearizable().isEmpty()) {
             return new ReadResult.NoQuorum<>();
         }
+        requireReached(untilIndex);
         try (Workspace.Scope scope = workspace.scope()) {
             return catalog.walk(view -> plan(view, path, untilIndex, scope));
+        }
+    }
+
+    /// Refuses a number that cannot be meant as a log index, such as the date 20200101. It would select all versions.
+    public void requireReached(long untilIndex) {
+        long applied = catalog.appliedIndex();
+        if (untilIndex != Long.MAX_VALUE && untilIndex > applied) {
+            throw new IllegalArgumentException(untilIndex + " is read as a log index, but the log ends at index "
+                    + applied + "; write a date like 2026-12-21");
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.List;
 /// @param shared a few other paths that keep the same file content as an erased version, in a current or an old
 ///     version
 /// @param hasMoreShared whether more such paths exist than `shared` lists
+/// @param otherReleases the first corresponding paths in other releases, if the path belongs to a published directory
 public record ErasurePlan(
         long now,
         long until,
@@ -22,11 +23,13 @@ public record ErasurePlan(
         List<String> some,
         long current,
         List<String> shared,
-        boolean hasMoreShared) {
+        boolean hasMoreShared,
+        List<String> otherReleases) {
     public static final int SOME_MAX = 10;
 
     public ErasurePlan {
         some = List.copyOf(some);
         shared = List.copyOf(shared);
+        otherReleases = List.copyOf(otherReleases);
     }
 }

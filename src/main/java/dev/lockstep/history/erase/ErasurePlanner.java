@@ -1,5 +1,6 @@
 package dev.lockstep.history.erase;
 
+import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Checksum;
 import dev.lockstep.base.model.Content;
@@ -43,7 +44,7 @@ final class ErasurePlanner {
 
     @FunctionalInterface
     private interface VersionVisitor {
-        void visit(EntryId entry, Content content, Supplier<String> path);
+        void visit(EntryId entry, Content content, Attributes attributes, Supplier<RelativePath> path);
     }
 
     ErasurePlanner(Catalog.View view, ErasureSelection selection, Workspace.Scope scope) {
@@ -55,12 +56,17 @@ final class ErasurePlanner {
     }
 
     ErasurePlan plan(ErasureTarget target) {
+        OtherReleases releases = new OtherReleases(view, target.path());
         forEachOldVersion(true, this::count);
         view.forEachEntry(entry -> {
             current += !entry.content().isDirectory() && selection.isAtPath(entry) ? 1 : 0;
             noteIfShared(entry.content(), () -> path(entry.id(), Optional.empty()));
+            releases.consider(() -> path(entry.id(), Optional.empty()));
         });
-        forEachOldVersion(false, (_, content, path) -> noteIfShared(content, path));
+        forEachOldVersion(false, (_, content, _, path) -> {
+            noteIfShared(content, path);
+            releases.consider(path);
+        });
         return new ErasurePlan(
                 target.plannedIndex(),
                 target.untilIndex(),
@@ -70,7 +76,8 @@ final class ErasurePlanner {
                 List.copyOf(some),
                 current,
                 shared.stream().limit(SHARED_MAX).toList(),
-                shared.size() > SHARED_MAX);
+                shared.size() > SHARED_MAX,
+                releases.paths());
     }
 
     /// Visits the old versions that will be erased if `isErased` is true, and otherwise the old versions that
@@ -87,6 +94,7 @@ final class ErasurePlanner {
                     visitor.visit(
                             record.entry(),
                             record.state().get().content(),
+                            record.state().get().attributes(),
                             () -> path(record.entry(), records.getLast().path()));
                 }
             }
@@ -95,20 +103,23 @@ final class ErasurePlanner {
             line.before()
                     .filter(old ->
                             !old.content().isDirectory() && selection.covers(old.id(), line.logIndex()) == isErased)
-                    .ifPresent(old ->
-                            visitor.visit(old.id(), old.content(), () -> path(old.id(), Optional.of(line.path()))));
+                    .ifPresent(old -> visitor.visit(
+                            old.id(), old.content(), old.attributes(), () -> path(old.id(), Optional.of(line.path()))));
             return true;
         });
     }
 
-    private void count(EntryId entry, Content content, Supplier<String> path) {
+    private void count(EntryId entry, Content content, Attributes attributes, Supplier<RelativePath> path) {
         Entry live = view.entry(entry);
-        boolean isCurrent = live != null && live.content().equals(content) && selection.isAtPath(live);
+        boolean isCurrent = live != null
+                && live.content().equals(content)
+                && live.attributes().extended().equals(attributes.extended())
+                && selection.isAtPath(live);
         if (isCurrent
                 || !versions.add(new Checksum().add(entry.value()).add(content).value())) {
             return;
         }
-        String name = path.get();
+        String name = path.get().toString();
         if (files.add(new Checksum().add(Bytes.utf8(name)).value()) && some.size() < ErasurePlan.SOME_MAX) {
             some.add(name);
         }
@@ -118,18 +129,15 @@ final class ErasurePlanner {
         }
     }
 
-    private void noteIfShared(Content content, Supplier<String> path) {
+    private void noteIfShared(Content content, Supplier<RelativePath> path) {
         if (shared.size() <= SHARED_MAX
                 && content instanceof Content.File file
                 && contents.contains(file.digest().shortKey())) {
-            shared.add(path.get());
+            shared.add(path.get().toString());
         }
     }
 
-    private String path(EntryId entry, Optional<RelativePath> last) {
-        return Optional.ofNullable(view.path(entry))
-                .or(() -> last)
-                .orElse(RelativePath.ROOT)
-                .toString();
+    private RelativePath path(EntryId entry, Optional<RelativePath> last) {
+        return Optional.ofNullable(view.path(entry)).or(() -> last).orElse(RelativePath.ROOT);
     }
 }

@@ -2,6 +2,7 @@ package dev.lockstep.history.erase;
 
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.ExtendedAttributes;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
@@ -108,7 +109,13 @@ final class ErasureSelection {
     private static boolean endsVersion(JournalLine line) {
         return line.entry().content().isDirectory()
                 ? line.after().isEmpty()
-                : line.before().isPresent() && line.what() != JournalLine.What.ATTRIBUTES;
+                : line.before().isPresent() && (line.what() != JournalLine.What.ATTRIBUTES || replacesValues(line));
+    }
+
+    /// Extended attributes can hold data, such as Samba's alternate streams, so their former values count as a version.
+    private static boolean replacesValues(JournalLine line) {
+        ExtendedAttributes before = line.before().orElseThrow().attributes().extended();
+        return !before.isEmpty() && !before.equals(line.entry().attributes().extended());
     }
 
     private void noteDeletedDirectory(JournalLine line) {

@@ -39,6 +39,9 @@ final class LocalErasure implements AutoCloseable {
         /// kept.
         UNDONE_COPIES,
         CONTENTS,
+        /// Compacts the catalog and the folder index, whose files still contain the deleted records with their
+        /// names and extended attributes.
+        DATABASES,
         /// Syncs the disk, because a power loss could otherwise undo the removals.
         SYNC
     }
@@ -88,6 +91,7 @@ final class LocalErasure implements AutoCloseable {
             case FOLDER -> isFolderUpToDate();
             case UNDONE_COPIES -> eraseUndoneCopies();
             case CONTENTS -> sweep.step();
+            case DATABASES -> purgeDatabases();
             case SYNC -> isSynced();
         };
     }
@@ -125,6 +129,14 @@ final class LocalErasure implements AutoCloseable {
             return false;
         }
         copies.forEachBase(recorded::add);
+        return true;
+    }
+
+    private boolean purgeDatabases() throws IOException, InterruptedException {
+        if (!member.catalog().purge()) {
+            return false;
+        }
+        member.stores().index().purge();
         return true;
     }
 

@@ -236,6 +236,16 @@ final class Rewind {
 
     private void leave(EntryId item, RelativePath path, String reason) {
         settle(item);
+        noteLeft(path, reason);
+    }
+
+    /// Counts an entry that was not selected, although the user has asked for it.
+    void skip(RelativePath path, String reason) {
+        settled++;
+        noteLeft(path, reason);
+    }
+
+    private void noteLeft(RelativePath path, String reason) {
         leftCount++;
         if (left.size() < RewindResult.Made.LEFT_MAX) {
             left.add(new RewindResult.Left(path, reason));

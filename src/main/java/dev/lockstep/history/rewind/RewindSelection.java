@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,17 +27,22 @@ final class RewindSelection {
     private final Counterparts atPlan;
     private final BiPredicate<RelativePath, Boolean> ignored;
     private final RewindPlan.Count count;
+    private BiConsumer<RelativePath, String> skipped = (_, _) -> {};
 
     /// @param planned the tree as it was when the rewind was planned
     /// @param ignored decides whether a path is currently ignored. Its second argument is true for a directory
     RewindSelection(
-            Rewinder.Wish wish, CatalogAsOf past, Catalog.View planned, BiPredicate<RelativePath, Boolean> ignored) {
+            Rewinder.Wish wish,
+            RewindPlan.@Nullable Page page,
+            CatalogAsOf past,
+            Catalog.View planned,
+            BiPredicate<RelativePath, Boolean> ignored) {
         this.wish = wish;
         this.past = past;
         this.then = past.view();
         this.planned = planned;
         this.atPlan = new Counterparts(then, planned);
-        this.count = new RewindPlan.Count(wish.page());
+        this.count = new RewindPlan.Count(page);
         this.ignored = ignored;
     }
 
@@ -50,6 +56,11 @@ final class RewindSelection {
         return count;
     }
 
+    /// @param receiver gets the path of each entry that cannot be rewound, and the reason
+    void reportSkippedTo(BiConsumer<RelativePath, String> receiver) {
+        skipped = receiver;
+    }
+
     /// @param selected receives the ids of the entries to rewind
     void select(Consumer<EntryId> selected, Needed needed) throws IOException {
         for (Cursor<Map.Entry<EntryId, Revision>> changed = past.changed(); changed.hasNext(); ) {
@@ -60,7 +71,9 @@ final class RewindSelection {
         }
         past.disputed().forEachRemaining(id -> {
             Entry entry = planned.entry(id);
-            if (entry != null && isWanted(null, planned.path(id), entry)) {
+            if (entry != null
+                    && isWanted(null, planned.path(id), entry)
+                    && (wish.only() == null || entry.changed().logIndex() > wish.to())) {
                 boolean _ = skip(Fate.DISPUTED, entry);
             }
         });
@@ -138,6 +151,9 @@ final class RewindSelection {
         RelativePath shown = path == null ? then.path(entry.id()) : path;
         count.add(kind, entry.content().isDirectory());
         count.show(kind, String.valueOf(shown));
+        skipped.accept(
+                Objects.requireNonNullElse(shown, RelativePath.ROOT),
+                kind == Fate.LOST ? "its old version is no longer known" : "was changed again later");
         if (!entry.content().isDirectory()) {
             count.list(kind, () -> String.valueOf(shown));
         }
@@ -146,8 +162,9 @@ final class RewindSelection {
 
     private boolean isWanted(@Nullable RelativePath earlier, @Nullable RelativePath now, Entry entry) {
         RelativePath path = earlier == null ? now : earlier;
-        boolean isBelow =
-                (earlier != null && earlier.startsWith(wish.path())) || (now != null && now.startsWith(wish.path()));
+        boolean isBelow = wish.only() != null
+                || (earlier != null && earlier.startsWith(wish.path()))
+                || (now != null && now.startsWith(wish.path()));
         // Do not rewind `.lockstepmarks`. It stores named points in time, and users may need these names
         // after the rewind to return to a later state.
         boolean isMarks =

@@ -42,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Returns a directory or the whole folder to an earlier point in time, by proposing ordinary new revisions.
@@ -112,7 +113,7 @@ public final class Rewinder {
     ///     changed them later
     /// @param keepsNew whether to keep the entries that were created after `to`
     /// @param isDeletedOnly whether to restore only deleted entries
-    /// @param page the files to list in the plan, or null for a few examples of each kind
+    /// @param only if not null, only these changes of `node` are undone. This replaces the selection by `path`
     public record Wish(
             RelativePath path,
             long to,
@@ -120,7 +121,22 @@ public final class Rewinder {
             @Nullable NodeId node,
             boolean keepsNew,
             boolean isDeletedOnly,
-            RewindPlan.@Nullable Page page) {}
+
+            @Nullable Predicate<JournalLine> only) {
+        public Wish {
+            if (only != null && node == null) {
+                throw new IllegalArgumentException(
+                        "to undo only one kind of change, also specify the node that made it");
+            }
+        }
+
+        /// Reconstructs the tree to return to. Changes after `now` are taken out too, as in the tree of the preview.
+        CatalogAsOf past(Catalog.View view, Workspace.Scope scope) {
+            return only == null
+                    ? view.before(to, node, scope)
+                    : view.before(to, node, only.or(line -> line.logIndex() > now.orElse(Long.MAX_VALUE)), scope);
+        }
+    }
 
     /// Receives the progress of a rewind.
     @FunctionalInterface
@@ -129,9 +145,10 @@ public final class Rewinder {
         void made(int done, int of) throws IOException;
     }
 
-    public RewindResult plan(Wish wish) throws IOException, InterruptedException {
+    /// @param page the files to list in the plan, or null for a few examples of each kind
+    public RewindResult plan(Wish wish, RewindPlan.@Nullable Page page) throws IOException, InterruptedException {
         return with(wish, (past, planned, now, scope) -> {
-            RewindSelection selection = new RewindSelection(wish, past, planned, replica::isIgnored);
+            RewindSelection selection = new RewindSelection(wish, page, past, planned, replica::isIgnored);
             LostContents lost = new LostContents(selection.count());
             AtomicBoolean isAnySelected = new AtomicBoolean();
             selection.select(_ -> isAnySelected.set(true), lost::add);
@@ -163,11 +180,15 @@ public final class Rewinder {
     /// @param person the user who requested the rewind, for the journal
     public RewindResult make(Wish wish, String person, Progress progress) throws IOException, InterruptedException {
         return with(wish, (past, planned, now, scope) -> {
-            RewindSelection selection = new RewindSelection(wish, past, planned, replica::isIgnored);
+            RewindSelection selection = new RewindSelection(wish, null, past, planned, replica::isIgnored);
             SpillingSet<EntryId> entries = scope.set(Codec.ENTRY);
+            Rewind rewind = new Rewind(past.view(), planned, entries, scope);
+            if (wish.only() != null) {
+                // No preview has shown the skipped files, so the result lists them.
+                selection.reportSkippedTo(rewind::skip);
+            }
             selection.select(entries::add, (_, _, _) -> {});
-            int total = Math.toIntExact(entries.size());
-            return new Run(new Rewind(past.view(), planned, entries, scope), total, person, progress).make(now);
+            return new Run(rewind, Math.toIntExact(entries.size()) + rewind.leftCount(), person, progress).make(now);
         });
     }
 
@@ -215,7 +236,7 @@ public final class Rewinder {
 
     private RewindResult with(Catalog.View view, Wish wish, Work work) throws IOException, InterruptedException {
         long now = wish.now().orElse(view.appliedIndex());
-        long oldest = wish.node() == null ? view.oldestMoment() : view.journalSince();
+        long oldest = wish.node() == null || wish.only() != null ? view.oldestMoment() : view.journalSince();
         if (wish.to() < oldest) {
             return new RewindResult.Gone(Changes.unknown(oldest));
         }
@@ -226,7 +247,7 @@ public final class Rewinder {
             Catalog.View planned = now == view.appliedIndex()
                     ? view
                     : view.before(now, null, scope).view();
-            return work.with(view.before(wish.to(), wish.node(), scope), planned, now, scope);
+            return work.with(wish.past(view, scope), planned, now, scope);
         }
     }
 

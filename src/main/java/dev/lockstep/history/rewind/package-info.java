@@ -2,7 +2,8 @@
 /// package first reports what would change. It then proposes ordinary new revisions, so a rewind can itself be
 /// undone.
 ///
-/// May use `catalog`, `catalog.records`, `content`, `edit`, `index`, `query`, `replica` and `transfer`.
+/// May use `catalog`, `catalog.records`, `content`, `edit`, `index`, `members`, `query`, `replica` and
+/// `transfer`.
 @NullMarked
 package dev.lockstep.history.rewind;
 

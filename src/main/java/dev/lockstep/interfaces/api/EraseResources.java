@@ -45,6 +45,9 @@ final class EraseResources {
                     "the field 'now' is missing; request a preview of the erasure first, and copy 'now' from that"
                             + " response");
         }
+        if (until > asked.now()) {
+            eraser.requireReached(until);
+        }
         Long index = found(
                 eraser.order(
                         new ErasureTarget(path, asked.now(), Math.min(until, asked.now())),

@@ -140,7 +140,7 @@ final class JournalResources {
                 && paths.test(view, line);
     }
 
-    private static JournalLine.@Nullable What what(@Nullable String given) {
+    static JournalLine.@Nullable What what(@Nullable String given) {
         if (given == null) {
             return null;
         }

@@ -2,7 +2,9 @@ package dev.lockstep.interfaces.api;
 
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.history.query.Changes;
+import dev.lockstep.history.rewind.FirstImport;
 import dev.lockstep.history.rewind.RewindPlan;
 import dev.lockstep.history.rewind.RewindPlan.Fate;
 import dev.lockstep.history.rewind.RewindResult;
@@ -24,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -35,11 +38,13 @@ final class RewindResources {
     private static final String DELETION = "deletion";
 
     private final Rewinder rewinder;
+    private final FirstImport firstImport;
     private final Changes changes;
     private final ClusterOverview overview;
 
     RewindResources(Node node, ClusterOverview overview) {
         this.rewinder = node.editing().rewinder();
+        this.firstImport = node.firstImport();
         this.changes = node.queries().changes();
         this.overview = overview;
     }
@@ -67,14 +72,24 @@ final class RewindResources {
                 asked.node().isEmpty() ? null : NodeId.typed(asked.node()),
                 asked.keepNew(),
                 isDeletion,
-                page(call));
+                only(call));
+        Optional<JournalLine> imported =
+                isDeletion || ApiCall.isNumber(to) ? Optional.empty() : firstImport.lastDeletedBy(wish);
+        if (imported.isPresent()) {
+            call.error(
+                    HttpServletResponse.SC_GONE,
+                    "cannot rewind to that time, because it would delete files of the first import, such as "
+                            + imported.get().path() + "; the earliest point in time that has them all is log index "
+                            + imported.get().logIndex());
+            return;
+        }
         boolean isPlan = asked.plan() == null || asked.plan();
         if (!isPlan && wish.now().isPresent()) {
             // The caller has already confirmed a preview of this rewind.
             make(wish, call);
             return;
         }
-        RewindResult planned = rewinder.plan(wish);
+        RewindResult planned = rewinder.plan(wish, page(call));
         if (!(planned instanceof RewindResult.Planned(RewindPlan plan))) {
             refuse(planned, call);
             return;
@@ -87,6 +102,21 @@ final class RewindResources {
         } else {
             make(wish, call);
         }
+    }
+
+    /// Selects the changes of one row of the dashboard's *Activity* screen, if the request has the parameter `what`.
+    private static @Nullable Predicate<JournalLine> only(ApiCall call) {
+        JournalLine.What what = JournalResources.what(call.request().getParameter("what"));
+        String who = call.parameter("who").orElse("");
+        RelativePath top = call.path();
+        Predicate<JournalLine> isInside = call.isSet("shallow")
+                ? line -> line.path().parent().equals(top)
+                        && !line.entry().content().isDirectory()
+                : line -> line.path().startsWith(top);
+        return what == null
+                ? null
+                : isInside.and(
+                        line -> line.what() == what && line.who().orElse("").equals(who));
     }
 
     private static RewindPlan.@Nullable Page page(ApiCall call) {
@@ -105,7 +135,7 @@ final class RewindResources {
         RewindResult result = rewinder.make(
                 wish,
                 call.person().name(),
-                (done, of) -> send(call, new Responses.Rewound(done, of, null, null, null)));
+                (done, of) -> sendProgress(call, new Responses.Rewound(done, of, null, null, null)));
         switch (result) {
             case RewindResult.Made(int done, int leftCount, List<RewindResult.Left> left, long undo) -> {
                 List<PathProblem> shown = left.stream()
@@ -123,6 +153,17 @@ final class RewindResources {
                     RewindResult.Gone _,
                     RewindResult.Refused _,
                     RewindResult.NoQuorum _ -> refuse(result, call);
+        }
+    }
+
+    /// A lost connection stops the rewind, as Ctrl-C should, unless the request has the parameter `detached`.
+    private static void sendProgress(ApiCall call, Responses.Rewound line) throws IOException {
+        try {
+            send(call, line);
+        } catch (IOException disconnected) {
+            if (!call.isSet("detached")) {
+                throw disconnected;
+            }
         }
     }
 

@@ -19,6 +19,7 @@ import dev.lockstep.disk.state.Places;
 import dev.lockstep.disk.state.PodFiles;
 import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.history.edit.CopyRemoval;
+import dev.lockstep.history.rewind.FirstImport;
 import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.interfaces.node.checks.FolderAccess;
 import dev.lockstep.interfaces.node.checks.IgnoreCheck;
@@ -119,6 +120,8 @@ public final class Node implements AutoCloseable {
                 : new LeasePermission(Machine.real().proc()).lack(config.folder());
         noLeases.ifPresent(why -> life.tell("warning: " + why));
 
+        FirstImport firstImport = firstImport();
+        firstImport.begin(storage.stores().index());
         replication.begin(run, storage, agreement.driver());
         if (!isWitness()) {
             life.add(copyRemoval).start(storage.catalog(), consensus, replica);
@@ -137,6 +140,8 @@ public final class Node implements AutoCloseable {
         if (!extended.isOn()) {
             life.paced("extended-attributes", extended.asking(life::tell));
         }
+        serve(FirstImport.CALL, (_, _, _) -> firstImport.answer());
+        life.paced("first-import", () -> firstImport.watch(replica));
         life.paced("catch-up", editing.owners().first(extended.first(replication.catchUp()::round)));
         this.duties = new MemberDuties(run, endpoint, agreement).begin(replication, upkeep.holders());
     }
@@ -184,6 +189,11 @@ public final class Node implements AutoCloseable {
 
     public Queries queries() {
         return queries;
+    }
+
+    public FirstImport firstImport() {
+        return new FirstImport(
+                run.node(), storage.catalog(), storage.stores().index().historyNotes(), agreement.questions());
     }
 
     public Editing editing() {

@@ -123,7 +123,8 @@ final class ErasureTest {
 
         ErasurePlan plan = erase("secrets");
 
-        assertThat(plan).isEqualTo(new ErasurePlan(6, 6, 1, 2, 6, List.of("secrets/db.env"), 0, List.of(), false));
+        assertThat(plan)
+                .isEqualTo(new ErasurePlan(6, 6, 1, 2, 6, List.of("secrets/db.env"), 0, List.of(), false, List.of()));
         assertThat(recorded("one", "two", "old", "new")).containsExactly("old", "new");
         assertThat(snapshot().replace("secrets2", ""))
                 .doesNotContain("db.env", "secrets")

@@ -50,7 +50,7 @@ final class RewindCostTest {
                 new Rewinder.Wish(RelativePath.ROOT, moment, OptionalLong.empty(), null, false, false, null);
         List<EntryId> selected = new ArrayList<>();
         try {
-            new RewindSelection(wish, view.before(moment, null, MemoryIndexStore.scope()), view, (_, _) -> false)
+            new RewindSelection(wish, null, view.before(moment, null, MemoryIndexStore.scope()), view, (_, _) -> false)
                     .select(selected::add, (_, _, _) -> {});
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);

@@ -48,8 +48,8 @@ final class RewindSelectionTest {
     private static RewindPlan plan(Catalog.View view, long moment, List<EntryId> selected) {
         Rewinder.Wish wish =
                 new Rewinder.Wish(RelativePath.ROOT, moment, OptionalLong.empty(), null, false, false, null);
-        RewindSelection selection =
-                new RewindSelection(wish, view.before(moment, null, MemoryIndexStore.scope()), view, (_, _) -> false);
+        RewindSelection selection = new RewindSelection(
+                wish, null, view.before(moment, null, MemoryIndexStore.scope()), view, (_, _) -> false);
         try {
             selection.select(selected::add, (_, _, _) -> {});
         } catch (IOException impossible) {

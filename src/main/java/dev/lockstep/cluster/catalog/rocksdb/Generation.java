@@ -1,11 +1,14 @@
 package dev.lockstep.cluster.catalog.rocksdb;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
+import dev.lockstep.disk.state.FullCompaction;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,8 @@ final class Generation {
     private static final int LOG_FILE_BYTES_MAX = 1 << 20;
     private static final int LOG_FILES_MAX = 2;
     private static final int BLOOM_BITS_PER_KEY = 10;
+    private static final Polling FOR_READERS =
+            Polling.every(Duration.ofMillis(20)).atMost(Duration.ofSeconds(10));
 
     private final Path directory;
     private final LRUCache cache = new LRUCache(BLOCK_CACHE_BYTES);
@@ -159,6 +164,35 @@ final class Generation {
             database.flush(waiting);
         } catch (RocksDBException failed) {
             throw failure("flush", failed);
+        } finally {
+            leave();
+        }
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    /// See [OrderedStore#purge]. A database that a snapshot has replaced in the meantime also returns false.
+    boolean purge() throws IOException, InterruptedException {
+        synchronized (this) {
+            if (isRetired) {
+                return false;
+            }
+            enter();
+        }
+        try {
+            long sequence = database.getLatestSequenceNumber();
+            boolean isUnpinned = FOR_READERS.until(() -> {
+                long oldest = database.getLongProperty("rocksdb.oldest-snapshot-sequence");
+                return oldest == 0 || oldest >= sequence;
+            });
+            if (isUnpinned) {
+                FullCompaction.run(database, directory);
+            }
+            return isUnpinned;
+        } catch (RocksDBException failed) {
+            throw failure("compact", failed);
         } finally {
             leave();
         }

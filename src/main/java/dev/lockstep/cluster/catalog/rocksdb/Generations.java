@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Manages the database directories `generation-1`, `generation-2` and so on. Each installed snapshot starts a
 /// new generation. The file `current` names the valid directory, and is replaced atomically. A crash therefore
 /// leaves either the old database or the new database. Only the thread that writes to the database may use this
-/// class.
+/// class, except for [#removeOlderThan].
 record Generations(Path directory) {
     private static final String PREFIX = "generation-";
     private static final String CURRENT = "current";
@@ -65,8 +65,19 @@ record Generations(Path directory) {
     Path prepareNext() throws IOException {
         Path current = current();
         removeAllBut(current);
-        int number = Integer.parseInt(current.getFileName().toString().substring(PREFIX.length()));
-        return directory.resolve(PREFIX + (number + 1));
+        return directory.resolve(PREFIX + (number(current) + 1));
+    }
+
+    private static int number(Path generation) {
+        return Integer.parseInt(generation.getFileName().toString().substring(PREFIX.length()));
+    }
+
+    /// Removes the database that a snapshot has replaced. [#prepareNext] has removed all earlier ones.
+    synchronized void removeOlderThan(Path generation) throws IOException {
+        Path replaced = directory.resolve(PREFIX + (number(generation) - 1));
+        if (Files.exists(replaced)) {
+            removeTree(replaced);
+        }
     }
 
     /// Switches to the database in the directory `generation`. The change is durable when this method returns.
@@ -85,7 +96,7 @@ record Generations(Path directory) {
 
     /// Removes all database directories except `kept`. These directories were replaced, or left behind by a
     /// crash.
-    void removeAllBut(Path kept) throws IOException {
+    synchronized void removeAllBut(Path kept) throws IOException {
         for (Path generation : generations()) {
             if (!generation.equals(kept)) {
                 removeTree(generation);

@@ -101,6 +101,13 @@ public final class RocksStore implements OrderedStore {
         generation.flush();
     }
 
+    @Override
+    public boolean purge() throws IOException, InterruptedException {
+        Generation current = generation;
+        generations.removeOlderThan(current.directory());
+        return current.purge();
+    }
+
     /// Closes the store without a flush, so commits since the last flush may be lost. Snapshots from [#pin]
     /// remain readable until they are closed.
     @Override

@@ -93,6 +93,13 @@ public interface OrderedStore extends AutoCloseable {
     /// Makes all earlier commits durable. Any thread may call this at any time.
     void flush() throws IOException;
 
+    /// Removes deleted and overwritten records from the store's files, if it has any. Any thread may call this.
+    ///
+    /// @return false if an older [Pin] still needs those records
+    default boolean purge() throws IOException, InterruptedException {
+        return true;
+    }
+
     @Override
     void close();
 }

@@ -2,6 +2,7 @@ package dev.lockstep.disk.index.rocksdb;
 
 import dev.lockstep.disk.index.IndexStore;
 import dev.lockstep.disk.index.IndexStore.Write;
+import dev.lockstep.disk.state.FullCompaction;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -277,6 +278,18 @@ public final class RocksIndexStore implements IndexStore {
             db.syncWal();
         } catch (RocksDBException failure) {
             throw new IOException("folder index " + directory + ": sync: " + failure.getMessage(), failure);
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
+    public void purge() throws IOException {
+        enter();
+        try {
+            FullCompaction.run(db, directory);
+        } catch (RocksDBException failure) {
+            throw new IOException("folder index " + directory + ": compact: " + failure.getMessage(), failure);
         } finally {
             leave();
         }

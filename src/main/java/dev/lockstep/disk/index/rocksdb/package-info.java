@@ -1,6 +1,6 @@
 /// Stores the records of the folder index in RocksDB, see [dev.lockstep.disk.index.IndexStore].
 ///
-/// May use `index`.
+/// May use `index` and `state`.
 @NullMarked
 package dev.lockstep.disk.index.rocksdb;
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
+import dev.lockstep.it.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -185,6 +186,24 @@ final class RocksStoreTest {
 
             replacement.run();
             assertThat(store.records().get(key)).isEqualTo(Bytes.utf8("new"));
+        }
+    }
+
+    @Test
+    void purgeRemovesValuesFromFlushedFilesAndFromADatabaseThatASnapshotHasReplaced(@TempDir Path own)
+            throws Exception {
+        Bytes key = Bytes.utf8("key");
+        Bytes value = Bytes.utf8("Qx7Zk2Wp9Jv");
+        String search = "grep -rl Qx7Zk2Wp9Jv . || true";
+        try (RocksStore purged = RocksStore.open(own)) {
+            purged.commit(new OrderedStore.Batch().put(key, value));
+            purged.replaceAll(sink -> sink.put(key, value));
+            purged.commit(new OrderedStore.Batch().delete(key));
+            assertThat(Shell.in(own, search)).contains("generation-1", "generation-2");
+
+            assertThat(purged.purge()).isTrue();
+
+            assertThat(Shell.in(own, search)).isEmpty();
         }
     }
 }
