@@ -6,12 +6,13 @@
 #   until TIME    the lease ends when /proc/uptime shows TIME hundredths of a second
 #   watch PID     the command is the session PID; a line on standard output lets it start
 #   signal NAME   send this signal to the process group of the command
-# The exit status is 1 if the lease has ended, and 0 if standard input was closed.
+#   linger TIME   the command has exited; its other processes may run for TIME hundredths of a second
+# The exit status is 1 if the lease has ended, 2 if lingering processes had to be stopped, and otherwise 0.
 
 # systemd sends its signals to all processes of a service. The command still needs its watchdog while it exits.
 trap '' HUP INT TERM USR1 USR2
 
-session='' until=0 line='' now=0
+session='' until=0 linger=0 line='' now=0
 
 read_clock() {
   read -r now _ </proc/uptime
@@ -59,11 +60,20 @@ while :; do
     case $line in
       until\ *) until=${line#* } ;;
       watch\ *) session=${line#* } && echo start ;;
+      linger\ *) linger=$((now + ${line#* })) ;;
       signal\ *) kill -s "${line#* }" -- "-$session" ;;
     esac
     line=''
   elif ((status <= 128)); then
     stop $((now + 100))
     exit 0
+  fi
+  if ((linger > 0)); then
+    # A process can start a child and exit during the first search.
+    signal_all 0 || signal_all 0 || exit 0
+    if ((now >= linger)); then
+      stop $((now + 100))
+      exit 2
+    fi
   fi
 done

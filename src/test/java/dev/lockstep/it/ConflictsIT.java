@@ -301,6 +301,11 @@ final class ConflictsIT {
         third.cont();
         cluster.awaitSame(SOON);
         assertThat(area.files(first)).hasSize(4);
+        assertThat(Launch.command(
+                                area.on(1),
+                                ("conflicts settle . --merge --dry-run --show --api " + first.http()).split(" "))
+                        .output())
+                .contains("apart.csv would become:", "row 6\nfirst\nthird\nrow 9", "same-line.csv would not be merged");
 
         Shell.Ended ended = Launch.command(
                 first.folder(),

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests `lockstep lock` and `lockstep once` through the launcher, and the hooks that use locks.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -85,8 +87,15 @@ final class LocksIT {
         assertThat(run(area, 1, """
                 echo in | LC_ALL=C lockstep lock ./a -- sh -c 'cat; echo "$LC_ALL $1" >&2; env | grep -c "SAVED\\|SIGNUM"; exit 7' - '--x y' || echo $?
                 lockstep lock ./a -- no-such-program 2>/dev/null || echo $?
-                lockstep lock ./a -- sh -c 'sleep 1000 & echo $! >"$OUT/left"'
-                """)).isEqualTo("in\nC --x y\n0\n7\n127\n");
+                lockstep lock ./a --children-timeout 0 -- sh -c 'sleep 1000 & echo $! >"$OUT/left"'
+                """)).isEqualTo("""
+in
+C --x y
+0
+7
+127
+lockstep: child processes of the command were stopped, because they were still running 0 s after it had exited; see --children-timeout
+""");
         assertThat(isAlive("left")).isFalse();
 
         Process wrapper = start(area, cluster.node(2), """
@@ -112,31 +121,36 @@ final class LocksIT {
         assertThat(run(area, 3, "lockstep lock ./a --nonblock -- echo free")).isEqualTo("free\n");
     }
 
-    /// The three failures run at the same time, because each has to wait for a lease to end.
+    /// The failures run at the same time, because each has to wait for a lease to end.
     @Test
     void commandIsStoppedAndAnotherServerGetsTheLockIfTheHolderFails() throws Exception {
         Area area = SHARED.area();
         String hold =
-                "exec lockstep lock ./%1$s -- sh -c 'trap \"\" TERM; echo saved >%1$s; sleep 1000 & echo $! >\"$OUT/%1$s\"; wait'";
+                "ulimit -c 0; exec lockstep lock ./%1$s -- sh -c 'trap \"\" TERM; echo saved >%1$s; sleep 1000 & echo $! >\"$OUT/%1$s\"; wait'";
         Process killed = start(area, cluster.node(1), hold.formatted("killed"));
+        Process quit = start(area, cluster.node(1), hold.formatted("quit"));
         Process paused = start(area, cluster.node(1), hold.formatted("paused"));
         Process cutOff = start(area, cluster.node(3), hold.formatted("cut-off"));
-        for (String name : List.of("killed", "paused", "cut-off")) {
+        for (String name : List.of("killed", "quit", "paused", "cut-off")) {
             Await.until(name + " runs", SOON, () -> !lines(name).isEmpty());
         }
         String next =
                 "lockstep lock ./%1$s %2$s -- sh -c '! grep -qs \") [^Z]\" /proc/$(cat \"$OUT/%1$s\")/stat && %3$s'";
 
         killed.destroyForcibly();
+        Shell.in(outside, "kill -QUIT " + quit.pid());
         Shell.in(outside, "kill -STOP " + paused.pid());
         cluster.node(3).kill9();
         List<Process> successors = List.of(
                 start(area, cluster.node(2), next.formatted("killed", "", "grep saved killed")),
+                start(area, cluster.node(2), next.formatted("quit", "", "grep saved quit")),
                 start(area, cluster.node(2), next.formatted("paused", "", "grep saved paused")),
                 start(area, cluster.node(2), next.formatted("cut-off", "--takeover", "true")));
 
         assertThat(cutOff.waitFor()).isEqualTo(4);
         assertThat(isAlive("killed")).isFalse();
+        assertThat(quit.waitFor()).isEqualTo(131);
+        assertThat(output(quit)).isEmpty();
         for (Process successor : successors) {
             assertThat(successor.waitFor()).as(output(successor)).isZero();
         }
@@ -150,10 +164,10 @@ final class LocksIT {
         Area area = SHARED.area();
         String answers = run(area, 1, """
                 (while [ "$PWD" != /tmp ] && [ "$PWD" != / ]; do chmod o+x .; cd ..; done)
-                install -d -m 777 open && install -d -m 755 closed && lockstep sync >/dev/null
-                for request in open/acquire open/abandon closed/acquire; do
+                install -d -m 777 open && install -d -m 755 closed && ln -s . link && lockstep sync >/dev/null
+                for request in open/acquire open/abandon closed/acquire link/open/acquire link/open/abandon link/closed/acquire; do
                   setpriv --reuid 65534 --regid 65534 --clear-groups curl -s -o /dev/null -w '%{http_code} ' \\
-                    --json '{"action":"'${request#*/}'","id":"0123456789abcdef"}' "$LOCKSTEP_API/v1/locks/${PWD##*/}/${request%/*}"
+                    --json '{"action":"'${request##*/}'","id":"0123456789abcdef"}' "$LOCKSTEP_API/v1/locks/${PWD##*/}/${request%/*}"
                 done
                 mode=$(stat -c %a ..); chmod 777 ..
                 setpriv --reuid 65534 --regid 65534 --clear-groups curl -s -o /dev/null -w '%{http_code}' \\
@@ -161,7 +175,7 @@ final class LocksIT {
                 chmod "$mode" ..
                 """);
 
-        assertThat(answers).isEqualTo("200 200 403 403");
+        assertThat(answers).isEqualTo("200 200 403 200 200 403 403");
     }
 
     @Test
@@ -172,7 +186,7 @@ final class LocksIT {
         // A file is not replaced while a program has it open for writing.
         try (OutputStream _ = Files.newOutputStream(area.on(2).resolve("f"), StandardOpenOption.APPEND)) {
             run(area, 1, "echo new >f; lockstep sync");
-            stuck = start(area, cluster.node(2), "exec lockstep lock ./f -- grep new f");
+            stuck = start(area, cluster.node(2), "exec lockstep lock ./f --verbose -- grep new f");
             Await.until("node2 waits for the file", SOON, () -> output(stuck).contains("open for writing"));
 
             assertThat(run(area, 1, "lockstep lock ./f --timeout 100 -- cat f")).endsWith("new\n");
@@ -267,6 +281,90 @@ final class LocksIT {
         assertThat(lines("single")).containsExactly("1");
         assertThat(lines("rolling")).containsExactly("begin", "end", "begin", "end", "begin", "end");
         assertThat(lines("locks").getFirst()).containsPattern("(?:.*\\.hooks/rolling){3}");
+    }
+
+    @Test
+    void childrenKeepTheLockAndWaitersWriteNothingIntoTheLog() throws Exception {
+        Area area = SHARED.area();
+        run(area, 1, "mkdir -p 1/job 2; ln -s 1 site; mkfifo $OUT/go; lockstep sync --all");
+        Process holder = start(
+                area,
+                cluster.node(1),
+                "exec lockstep lock $PWD/site/job --children-timeout 5m -c '(echo >$OUT/held; cat $OUT/go >site/job/out) & exit 3'");
+        Await.until("the child runs", SOON, () -> !lines("held").isEmpty());
+
+        assertThat(
+                        run(
+                                area,
+                                2,
+                                "ln -sfn 2 site; cd site; lockstep lock -w 0.5 job true >>../log 2>&1 || echo $?; cat ../log; ln -sfn 1 ../site; lockstep sync --all >/dev/null"))
+                .isEqualTo("4\n");
+        Files.writeString(outside.resolve("go"), "whole\n");
+
+        assertThat(holder.waitFor()).isEqualTo(3);
+        assertThat(output(holder)).isEmpty();
+        assertThat(run(area, 3, "lockstep lock -n site/job -c 'cat site/job/out'"))
+                .isEqualTo("whole\n");
+    }
+
+    /// The second file comes into the watched directory with its parent.
+    @ParameterizedTest
+    @CsvSource({"in/d, true", "d, mv d in"})
+    void hookRunsForALateFileWhenItArrivesAndForOtherFilesMeanwhile(String directory, String move) throws Exception {
+        Area area = SHARED.area();
+        run(area, 1, "mkdir in %1$s; echo old >%1$s/late; lockstep sync --all".formatted(directory));
+        startHook(area, 2, "all", "cat in/d/late in/other | xargs >>$OUT/seen");
+
+        try (OutputStream _ =
+                Files.newOutputStream(area.on(2).resolve(directory + "/late"), StandardOpenOption.APPEND)) {
+            run(area, 1, "echo new >%s/late; lockstep sync; %s; echo other >in/other".formatted(directory, move));
+            Await.until(
+                    "the hook has run for the other file",
+                    SOON,
+                    () -> lines("seen").contains("old other"));
+        }
+
+        Await.until(
+                "the hook has run for the late file", SOON, () -> lines("seen").contains("new other"));
+    }
+
+    @Test
+    void hookOnOneServerWaitsForTheOutputOfItsLastRunButNotForOtherFiles() throws Exception {
+        Area area = SHARED.area();
+        String append = "echo $(cat list) $NODE >$OUT/list; cp $OUT/list list";
+        run(area, 1, "mkdir in; echo runs >list; echo old >unrelated; lockstep sync --all");
+        Process first = startHook(area, 1, "one", append);
+
+        try (OutputStream _ = Files.newOutputStream(area.on(2).resolve("unrelated"), StandardOpenOption.APPEND)) {
+            Process second;
+            try (OutputStream _ = Files.newOutputStream(area.on(2).resolve("list"), StandardOpenOption.APPEND)) {
+                run(area, 1, "echo new >unrelated; lockstep sync; mkdir in/1");
+                Await.until("the first run has ended", SOON, () -> output(first).contains(": done"));
+                first.destroyForcibly().waitFor();
+                second = startHook(area, 2, "one", append);
+                run(area, 1, "mkdir in/2");
+                Await.until(
+                        "the second run waits", SOON, () -> output(second).contains("list is not in this folder yet"));
+            }
+            Await.until("the second run has ended", SOON, () -> output(second).contains(": done"));
+        }
+
+        assertThat(lines("list")).containsExactly("runs node1 node2");
+    }
+
+    /// Starts the hook service of one server, with a hook for the directory `in`.
+    private Process startHook(Area area, int node, String servers, String script) throws IOException {
+        Files.writeString(
+                outside.resolve("hooks.toml"),
+                "[%1$s]\npaths = ['/%1$s/in/']\nservers = '%2$s'\nrun = 'cd %1$s; %3$s'\n"
+                        .formatted(area.name(), servers, script));
+        Process service =
+                start(area, cluster.node(node), "exec lockstep hooks run --file $OUT/hooks.toml --state $OUT/$NODE");
+        Await.until(
+                "the hook service runs",
+                SOON,
+                () -> Files.exists(outside.resolve("node" + node).resolve(area.name())));
+        return service;
     }
 
     /// Starts a script in the test's directory on one server.

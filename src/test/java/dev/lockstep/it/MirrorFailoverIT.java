@@ -264,7 +264,7 @@ final class MirrorFailoverIT {
         assertThat(added.code()).as(added.output()).isZero();
         List<String> lines = added.output().lines().map(String::strip).toList();
         Files.writeString(home.resolve("secret"), lines.getLast());
-        return lines.get(1).replace("lockstep ", "").replace("/srv/" + directory, "copy");
+        return lines.get(2).replace("lockstep ", "").replace("/srv/" + directory, "copy");
     }
 
     private void revoke(String name) throws Exception {

@@ -208,6 +208,7 @@ final class SeveralFoldersIT {
         done("access remove all --all-folders");
         done("access remove all --all-folders");
         assertThat(answersTo(all)).containsExactly(401, 401);
+        assertThat(done("access add kiosks --role read --path " + photos)).contains("the path is " + photos);
         assertThat(done("dashboard --all-folders").lines())
                 .containsExactly(
                         shared + "  http://127.0.0.1:" + sharedPort + "/",

@@ -15,6 +15,9 @@ import java.util.Arrays;
 public final class NativeCalls {
     static final StructLayout CAPTURE = Linker.Option.captureStateLayout();
 
+    private static final long SIG_DFL = 0;
+    private static final long SIG_IGN = 1;
+
     private static final int INTERRUPTED = 4;
     private static final int NOT_FOUND = 2;
     private static final int OTHER_DEVICE = 18;
@@ -89,10 +92,18 @@ public final class NativeCalls {
 
     /// Ignores a signal in the whole process, see signal(2).
     public static void ignoreSignal(int number) {
-        long ignore = 1;
+        setDisposition(number, SIG_IGN);
+    }
+
+    /// Restores the default action of a signal.
+    public static void resetSignal(int number) {
+        setDisposition(number, SIG_DFL);
+    }
+
+    private static void setDisposition(int number, long disposition) {
         try {
             long _ = (long) function("signal", FunctionDescriptor.of(NUMBER, ValueLayout.JAVA_INT, NUMBER))
-                    .invokeExact(number, ignore);
+                    .invokeExact(number, disposition);
         } catch (RuntimeException | Error thrown) {
             throw thrown;
         } catch (Throwable impossible) {

@@ -16,6 +16,10 @@ public record LockState(long version, @Nullable Holder holder, boolean isGranted
     /// The locks of hooks are below this path.
     public static final String HOOKS = ".hooks";
 
+    public static boolean isOfHook(RelativePath lock) {
+        return !lock.isRoot() && lock.names().getFirst().toString().equals(HOOKS);
+    }
+
     /// @param since the time of the acquisition, in milliseconds since 1970
     /// @param isSilent whether the holder has been challenged, and has not answered yet
     public record Holder(String path, String user, String node, long since, long token, boolean isSilent) {

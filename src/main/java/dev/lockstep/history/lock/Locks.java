@@ -14,7 +14,6 @@ import dev.lockstep.cluster.members.Members;
 import dev.lockstep.cluster.members.PeerQuestions;
 import dev.lockstep.history.query.LogProgress;
 import dev.lockstep.history.query.ReadPoint;
-import dev.lockstep.history.verify.Gathering;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -41,7 +40,7 @@ public final class Locks {
     private final Catalog catalog;
     private final Consensus consensus;
     private final LogProgress progress;
-    private final Gathering files;
+    private final LockHandover files;
     private final Members members;
     private final PeerQuestions questions;
     private final LockLeases leases;
@@ -60,7 +59,7 @@ public final class Locks {
             Catalog catalog,
             Consensus consensus,
             LogProgress progress,
-            Gathering files,
+            LockHandover files,
             Members members,
             PeerQuestions questions) {
         this.self = self;
@@ -71,6 +70,10 @@ public final class Locks {
         this.members = members;
         this.questions = questions;
         this.leases = new LockLeases(self, System::nanoTime, InstantSource.system());
+    }
+
+    public LockHandover files() {
+        return files;
     }
 
     /// Returns the holders according to this node's catalog, which may be out of date.
@@ -149,7 +152,7 @@ public final class Locks {
     /// @return an empty list on success, and otherwise the reasons why files are not committed yet
     public List<String> release(RelativePath path, String id, Duration timeout)
             throws IOException, InterruptedException {
-        List<String> unsettled = files.commitHere(path, timeout);
+        List<String> unsettled = files.commit(path, timeout);
         if (unsettled.isEmpty()) {
             abandon(path, id);
         }
@@ -172,7 +175,7 @@ public final class Locks {
                     leases.expire(catalog.read(view -> view.locks().all()), isGone)) {
                 if (swap.next().isPresent()) {
                     propose(swap);
-                } else if (files.commitHere(swap.path(), SWEEP_COMMIT_TIMEOUT).isEmpty()) {
+                } else if (files.commit(swap.path(), SWEEP_COMMIT_TIMEOUT).isEmpty()) {
                     propose(swap);
                     log.atInfo().addKeyValue("path", swap.path()).log("released a lock whose holder had stopped");
                 }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
 /// Serves the committed changes in log order to clients that poll for them. Nodes keep no state for a client, so
 /// the client can continue after its last log index at any node. Thread-safe; the methods block.
@@ -37,6 +39,8 @@ public final class Changes {
     private static final long SEARCHED_MIN = 64;
     /// The minimum time between two wake-ups of a waiting client while the log is busy.
     private static final long WAKE_MILLIS = 2;
+    /// Each check reads the whole backlog, so more renamed directories in one page are checked in groups.
+    private static final int DIRECTORY_CHECKS_MAX = 8;
 
     private final Catalog catalog;
     private final ReadPoint readPoint;
@@ -274,7 +278,7 @@ public final class Changes {
                 page.lines().stream().map(line -> line.entry().id()).collect(Collectors.toSet());
         return BACKOFF.atMost(Polling.left(deadline))
                 .poll(
-                        () -> told(page, lacking(entries, page.last()), true),
+                        () -> told(page, lacking(entries, page), true),
                         told -> !told.changes().isEmpty());
     }
 
@@ -293,8 +297,29 @@ public final class Changes {
         return new Answer.ChangeBatch(page.last(), changes);
     }
 
-    private Set<EntryId> lacking(Set<EntryId> entries, long logIndex) throws InterruptedException {
-        return Futures.awaitOrCancel(replica.lacking(entries, logIndex), ANSWER_MAX)
-                .orElse(entries);
+    /// The rename of a directory can overtake its files, which have no records under the new name. The directory
+    /// therefore counts as missing until they are there.
+    private Set<EntryId> lacking(Set<EntryId> entries, Page page) throws InterruptedException {
+        Set<EntryId> lacking = new HashSet<>(Futures.awaitOrCancel(replica.lacking(entries, page.last()), ANSWER_MAX)
+                .orElse(entries));
+        List<JournalLine> renamed = page.lines().stream()
+                .filter(line -> line.from().isPresent()
+                        && line.entry().content().isDirectory()
+                        && !lacking.contains(line.entry().id()))
+                .toList();
+        int groupSize = Math.max(1, Math.ceilDiv(renamed.size(), DIRECTORY_CHECKS_MAX));
+        for (List<JournalLine> group :
+                renamed.stream().gather(Gatherers.windowFixed(groupSize)).toList()) {
+            RelativePath top = group.stream()
+                    .map(JournalLine::path)
+                    .reduce(RelativePath::commonAncestor)
+                    .orElseThrow();
+            if (Futures.awaitOrCancel(replica.unplaced(top, group.getLast().logIndex()), ANSWER_MAX)
+                    .map(left -> left.count() > 0)
+                    .orElse(true)) {
+                group.forEach(line -> lacking.add(line.entry().id()));
+            }
+        }
+        return lacking;
     }
 }

@@ -30,6 +30,8 @@ public final class Gathering {
     /// How long a member may take to respond before it is skipped. This timeout is longer than for `sync --up`,
     /// because skipping a member that is merely slow would leave that member's files out of this node's folder.
     private static final Duration SIGN_OF_LIFE_MAX = Duration.ofSeconds(5);
+    /// The same for a member that is known to be silent, in case it has just come back.
+    private static final Duration SILENT_MAX = Duration.ofMillis(200);
     /// The grace period after the deadline. A member may itself wait until the deadline, and its answer then
     /// needs time to arrive.
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
@@ -76,20 +78,36 @@ public final class Gathering {
     /// @param rescan whether each member scans its whole folder first, to find changes that caused no events
     /// @param timeout how long to wait. The time needed to find out which members respond is not included
     public GatherReport gather(RelativePath top, boolean rescan, Duration timeout) throws InterruptedException {
-        return gather(top, rescan, timeout, true);
+        return gather(top, rescan, answering(Set.of()), timeout, true);
+    }
+
+    /// Gathers without a rescan, and hardly waits for the members that are known to be silent.
+    public GatherReport gather(RelativePath top, Set<NodeId> silent, Duration timeout) throws InterruptedException {
+        return gather(top, false, answering(silent), timeout, true);
     }
 
     /// Like [#gather], but does not wait until the commits are in this node's folder, where they may not fit.
     public GatherReport commitEverywhere(RelativePath top, boolean rescan, Duration timeout)
             throws InterruptedException {
-        return gather(top, rescan, timeout, false);
+        return gather(top, rescan, answering(Set.of()), timeout, false);
     }
 
-    private GatherReport gather(RelativePath top, boolean rescan, Duration timeout, boolean awaitsArrival)
+    private Set<NodeId> answering(Set<NodeId> silent) throws InterruptedException {
+        long begunNanos = System.nanoTime();
+        Set<NodeId> answering = new TreeSet<>();
+        for (var ping : questions
+                .askAll(Barrier.PLACED, Barrier.SIGN_OF_LIFE, SIGN_OF_LIFE_MAX)
+                .entrySet()) {
+            Duration timeout = silent.contains(ping.getKey()) ? SILENT_MAX : SIGN_OF_LIFE_MAX.plus(ANSWER_MAX);
+            Futures.tryAwait(ping.getValue(), left(begunNanos + timeout.toNanos()))
+                    .ifPresent(_ -> answering.add(ping.getKey()));
+        }
+        return answering;
+    }
+
+    private GatherReport gather(
+            RelativePath top, boolean rescan, Set<NodeId> answering, Duration timeout, boolean awaitsArrival)
             throws InterruptedException {
-        Set<NodeId> answering = questions
-                .answers(Barrier.PLACED, Barrier.SIGN_OF_LIFE, SIGN_OF_LIFE_MAX)
-                .keySet();
         Set<NodeId> absent = new TreeSet<>(questions.addressees());
         absent.removeIf(member -> member.equals(self) || answering.contains(member));
 

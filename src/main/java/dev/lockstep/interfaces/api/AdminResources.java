@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Handles administrative requests: waiting for replication (`sync`), verification, halted deletions, settings
@@ -58,10 +59,19 @@ final class AdminResources {
             throw new IllegalArgumentException("the parameter 'until' must be 'placed' or 'committed'");
         }
         Gathering gathering = node.verification().barrier().gathering();
-        GatherReport report = until.equals("placed")
-                ? gathering.gather(call.path(), isScan, call.timeout())
-                : gathering.commitEverywhere(call.path(), isScan, call.timeout());
+        GatherReport report = call.isSet("lock")
+                ? gatherForLock(call)
+                : until.equals("placed")
+                        ? gathering.gather(call.path(), isScan, call.timeout())
+                        : gathering.commitEverywhere(call.path(), isScan, call.timeout());
         call.json(report.done() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_GATEWAY_TIMEOUT, report);
+    }
+
+    private GatherReport gatherForLock(ApiCall call) throws InterruptedException {
+        Set<NodeId> silent = overview.silentMembers();
+        // A holder whose lock was taken over may still have uncommitted files.
+        silent.removeIf(member -> call.parameters("predecessor").contains(member.value()));
+        return node.verification().locks().files().gather(call.path(), silent, call.timeout());
     }
 
     void verify(ApiCall call) throws IOException, InterruptedException {

@@ -20,6 +20,7 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
@@ -101,6 +102,20 @@ public record HttpsConfig(Address address, Path certificate, Path key, KeyStore 
     /// the key store encrypts it with a deliberately slow password hash.
     HttpsConfig renewed() throws InvalidConfiguration {
         return digests(read(certificate), read(key)).equals(digests) ? this : of(address, certificate, key);
+    }
+
+    X509Certificate serverCertificate() {
+        try {
+            return (X509Certificate) keys.getCertificate(ALIAS);
+        } catch (KeyStoreException unexpected) {
+            throw new IllegalStateException("the key store has not been loaded", unexpected);
+        }
+    }
+
+    boolean isSelfSigned() {
+        return serverCertificate()
+                .getIssuerX500Principal()
+                .equals(serverCertificate().getSubjectX500Principal());
     }
 
     /// Returns the SHA-256 hash of the certificate, in hexadecimal.

@@ -2,16 +2,20 @@ package dev.lockstep.interfaces.api;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.interfaces.api.json.Responses;
+import dev.lockstep.interfaces.api.request.CertificateNames;
 import dev.lockstep.interfaces.node.Node;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the HTTPS addresses and certificate fingerprints of all servers, for the command that starts a mirror.
 /// Thread-safe.
 final class HttpsServers {
-    private static final String CALL = "api.https";
+    /// Version 1.1 answers every call with a URL and a fingerprint, and accepts no third word in reply to its own call.
+    private static final String CALL = "api.https-named";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final Node node;
@@ -23,19 +27,29 @@ final class HttpsServers {
         this.node = node;
         this.page = page;
         this.tls = tls;
-        node.serve("api.", (_, _, _) -> own());
+        node.serve("api.", (_, method, _) -> own(method.equals(CALL)));
     }
 
     /// Returns the servers that respond and have HTTPS, beginning with this one.
     List<Responses.HttpsServer> all() throws InterruptedException {
-        return Stream.concat(Stream.of(own()), node.questions().answers(CALL, Bytes.EMPTY, TIMEOUT).values().stream())
+        return Stream.concat(
+                        Stream.of(own(true)), node.questions().answers(CALL, Bytes.EMPTY, TIMEOUT).values().stream())
                 .map(answer -> answer.toUtf8().split(" "))
-                .filter(words -> words.length == 2)
-                .map(words -> new Responses.HttpsServer(words[0], words[1]))
+                .filter(words -> words.length >= 2)
+                .map(words -> new Responses.HttpsServer(words[0], words[1], words.length > 2 ? words[2] : null))
                 .toList();
     }
 
-    private Bytes own() {
-        return tls == null ? Bytes.EMPTY : Bytes.utf8(page.home(node.address().host()) + " " + tls.fingerprint());
+    private Bytes own(boolean isNamed) {
+        if (tls == null) {
+            return Bytes.EMPTY;
+        }
+        HttpsConfig config = tls.current();
+        String host = node.address().host();
+        Optional<String> named = CertificateNames.of(config.serverCertificate())
+                .choose(host, node.id().value())
+                .filter(_ -> isNamed && !config.isSelfSigned())
+                .flatMap(name -> page.secure().get().map(bound -> " https://" + name + ":" + bound.port() + "/"));
+        return Bytes.utf8(page.home(host) + " " + config.fingerprint() + named.orElse(""));
     }
 }

@@ -92,8 +92,8 @@ record LockResources(Locks locks) {
     }
 
     /// Root runs the hooks, so an ordinary user must not be able to hold them up.
-    private static boolean mayLock(Clearance sender, RelativePath path) {
-        boolean isOfHook = !path.isRoot() && path.names().getFirst().toString().equals(LockState.HOOKS);
-        return sender.mayWrite(path) && !(isOfHook && sender.isGuest());
+    private boolean mayLock(Clearance sender, RelativePath path) {
+
+        return sender.mayWrite(locks.files().follow(path)) && !(LockState.isOfHook(path) && sender.isGuest());
     }
 }

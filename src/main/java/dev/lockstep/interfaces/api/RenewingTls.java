@@ -30,10 +30,10 @@ final class RenewingTls extends SslContextFactory.Server {
         return super.newSSLEngine(client);
     }
 
-    /// Returns the fingerprint of the certificate that the next client will get.
-    synchronized String fingerprint() {
+    /// Returns the configuration whose certificate the next client will get.
+    synchronized HttpsConfig current() {
         renew();
-        return shown.fingerprint();
+        return shown;
     }
 
     private synchronized void renew() {

@@ -1,10 +1,12 @@
 package dev.lockstep.interfaces.node;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.naming.LinkTargets;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.members.Members;
 import dev.lockstep.cluster.members.PeerQuestions;
 import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.history.lock.LockHandover;
 import dev.lockstep.history.lock.Locks;
 import dev.lockstep.history.verify.Barrier;
 import dev.lockstep.history.verify.CatalogComparison;
@@ -57,7 +59,10 @@ public final class Verification {
                 storage.catalog(),
                 agreement.consensus(),
                 agreement.progress(),
-                barrier.gathering(),
+                new LockHandover(
+                        storage.catalog(),
+                        barrier,
+                        new LinkTargets(Bytes.utf8(storage.folder().location().toString()))),
                 members,
                 agreement.withWitness());
         this.deepVerify = new DeepVerify(run.node(), scrub, questions, run.life()::fail);

@@ -72,6 +72,9 @@ public final class ClusterOverview implements AutoCloseable {
     private final Set<NodeId> overdue = new HashSet<>();
 
     private final StallDetector standstills = new StallDetector();
+    /// Whether a reader has to poll the members once, because somebody relies on [#silentMembers].
+    private volatile boolean isPollWanted;
+
     private long burstPlaced;
     private long burstChanges;
 
@@ -154,6 +157,12 @@ public final class ClusterOverview implements AutoCloseable {
         return MemberBuild.of(member.value(), member.equals(node.id()) ? OwnReport.BUILD : report);
     }
 
+    /// Returns a new set of the members whose latest call timed out. This method waits for no call.
+    public synchronized Set<NodeId> silentMembers() {
+        isPollWanted = true;
+        return new HashSet<>(overdue);
+    }
+
     /// Returns the state of the cluster. The result may come from a cache that is less than a second old.
     ///
     /// @throws CompletionException if this node cannot produce its own report
@@ -214,7 +223,8 @@ public final class ClusterOverview implements AutoCloseable {
         List<Member> behind = node.members().formats().behind();
         // A reader (a non-voting member) does not poll all members. Otherwise, every reader would call every
         // other reader.
-        if (idlePause.equals(IDLE_EVERY) && !node.members().isReader(node.id())) {
+        if (idlePause.equals(IDLE_EVERY) && (isPollWanted || !node.members().isReader(node.id()))) {
+            isPollWanted = false;
             var _ = factsInTime();
         } else {
             behind.forEach(this::askFormat);

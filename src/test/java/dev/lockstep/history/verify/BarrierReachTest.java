@@ -27,7 +27,7 @@ final class BarrierReachTest {
 
     private final AtomicInteger calls = new AtomicInteger();
 
-    private static Member member(int number) {
+    static Member member(int number) {
         return new Member(
                 new NodeId("node" + number),
                 new StoreId(Integer.toString(number).repeat(16)),

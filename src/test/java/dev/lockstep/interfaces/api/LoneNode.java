@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -33,6 +34,10 @@ public final class LoneNode implements AutoCloseable {
     private final HttpClient client = HttpClient.newHttpClient();
 
     public LoneNode(Path home) throws Exception {
+        this(home, null);
+    }
+
+    public LoneNode(Path home, @Nullable HttpsConfig https) throws Exception {
         NodeConfig config = new NodeConfig(
                 new NodeId("node1"),
                 home.resolve("node1"),
@@ -41,7 +46,7 @@ public final class LoneNode implements AutoCloseable {
                 new Address("127.0.0.1", 0));
         folder = config.folder();
         node = Node.start(config, line -> {}, fatal);
-        server = ApiServer.start(config.http(), null, node);
+        server = ApiServer.start(config.http(), https, node);
         Awaitility.await("ready").atMost(Duration.ofMinutes(1)).until(node::isReady);
     }
 

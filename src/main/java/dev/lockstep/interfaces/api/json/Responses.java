@@ -88,7 +88,10 @@ public final class Responses {
     public record SharedSecret(String secret, List<HttpsServer> servers) {}
 
     /// @param fingerprint the SHA-256 hash of the server's certificate, in hexadecimal
-    public record HttpsServer(String url, String fingerprint) {}
+    /// @param namedUrl the URL with a name from the certificate, unless it is self-signed
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record HttpsServer(
+            String url, String fingerprint, @Nullable String namedUrl) {}
 
     /// The mirrors that use one node.
     ///

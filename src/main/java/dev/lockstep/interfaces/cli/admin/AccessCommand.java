@@ -6,8 +6,10 @@ import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.client.PathResolver;
+import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.config.Folders;
 import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.cli.text.ShellWord;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -113,7 +116,7 @@ public final class AccessCommand implements Callable<Integer> {
         private String addEverywhere(List<ApiClient> nodes) throws IOException {
             String secret = "";
             for (ApiClient node : nodes) {
-                String directory = path == null ? null : PathResolver.find(path, Path.of(""), node);
+                String directory = path == null ? null : directory(path, node);
                 ApiClient.Answer answer = node.post(
                         "/v1/access/add-everywhere",
                         new RequestBodies.ClusterGrant(name, role, secret, directory),
@@ -131,16 +134,34 @@ public final class AccessCommand implements Callable<Integer> {
             return secret;
         }
 
+        private static String directory(String typed, ApiClient node) throws IOException {
+            String directory = PathResolver.findUnambiguous(typed, Path.of(""), node);
+            ResolvedArguments.tell(node, directory);
+            int status = node.get("/v1/list/" + PathArgument.encode(directory) + "?limit=1")
+                    .statusCode();
+            if (status == HttpURLConnection.HTTP_NOT_FOUND) {
+                LogFormat.tell("warning: the directory /" + directory
+                        + " does not exist; check the spelling, or create it before you start a mirror");
+            }
+            return directory;
+        }
+
         private static String howToMirror(String directory, List<Responses.HttpsServer> servers) {
             if (servers.isEmpty()) {
                 return "warning: no server has the setting https, so mirrors on other machines cannot connect yet; see docs/mirror.md";
             }
+            // A name outlasts the renewal of a certificate. The addresses remain, because the name may lead elsewhere.
+            List<String> urls = Stream.concat(
+                            servers.stream().flatMap(server -> Stream.ofNullable(server.namedUrl())),
+                            servers.stream().map(Responses.HttpsServer::url))
+                    .distinct()
+                    .toList();
             List<String> words = new ArrayList<>(List.of(
                     "lockstep",
                     "mirror",
-                    servers.getFirst().url() + PathArgument.encode(directory),
+                    urls.getFirst() + PathArgument.encode(directory),
                     "/srv/" + (directory.isEmpty() ? "mirror" : directory.substring(directory.lastIndexOf('/') + 1))));
-            servers.stream().skip(1).forEach(server -> words.addAll(List.of("--also", server.url())));
+            urls.stream().skip(1).forEach(url -> words.addAll(List.of("--also", url)));
             servers.stream()
                     .map(Responses.HttpsServer::fingerprint)
                     .distinct()

@@ -118,7 +118,9 @@ public final class ApiOptions {
         }
         Stream<String> arguments = command == null
                 ? Stream.empty()
-                : command.positionalParameters().reversed().stream()
+                : Stream.concat(
+                                Stream.ofNullable(command.findOption("--path")),
+                                command.positionalParameters().reversed().stream())
                         .flatMap(one -> one.originalStringValues().stream());
         return Stream.concat(arguments, Stream.of(""))
                 .flatMap(typed -> Folders.containing(Path.of(typed), first()).stream())

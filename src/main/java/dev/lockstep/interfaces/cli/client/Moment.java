@@ -51,6 +51,10 @@ public final class Moment {
         }
     }
 
+    public static boolean isLogIndex(String text) {
+        return INDEX.matcher(text).matches();
+    }
+
     public static boolean isMoment(String text) {
         try {
             return !parse(text, HERE).isEmpty();
@@ -63,7 +67,7 @@ public final class Moment {
     /// @throws IllegalArgumentException if the text is invalid. The message contains valid examples.
     static String parse(String text, Clock clock) {
         String typed = text.strip().replaceFirst("^(\\d{4}-\\d\\d-\\d\\d) +", "$1T");
-        return INDEX.matcher(typed).matches() ? typed : time(typed, clock).toString();
+        return isLogIndex(typed) ? typed : time(typed, clock).toString();
     }
 
     /// Formats a timestamp from the API for display. The date is omitted if it is today.

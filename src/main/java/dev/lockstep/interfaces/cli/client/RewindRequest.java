@@ -5,6 +5,7 @@ import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.ProgressLine;
+import dev.lockstep.interfaces.cli.text.ShellWord;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,7 +67,8 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
             long seconds = Duration.ofNanos(System.nanoTime() - begunNanos).toSeconds();
             int done = result.done();
             System.out.println(done + (done == 1 ? " change in " : " changes in ") + Math.max(1, seconds)
-                    + " s. To undo this: lockstep rewind" + (shown.isEmpty() ? "" : " " + shown) + " --to "
+                    + " s. To undo this: lockstep rewind" + (shown.isEmpty() ? "" : " " + ShellWord.of(shown))
+                    + " --to "
                     + result.undo());
             showLeft(result);
         }

@@ -7,11 +7,15 @@ import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.PathResolver;
+import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.cli.text.ProgressLine;
+import dev.lockstep.interfaces.cli.text.Screen;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +32,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 @Command(name = "conflicts", description = "List the conflict copies.", subcommands = ConflictsCommand.Settle.class)
 public final class ConflictsCommand implements Callable<Integer> {
@@ -79,8 +84,9 @@ public final class ConflictsCommand implements Callable<Integer> {
 
         @Option(
                 names = "--merge",
-                description = "Instead of keeping one version, merge the changes of both into the file. This works for"
-                        + " text files whose changes do not overlap. Other conflicts are listed and left unchanged.")
+                description =
+                        "Instead of keeping one version, merge the changes of both into the file. This works for"
+                                + " text files whose changes neither overlap nor touch. Other conflicts are listed and left unchanged.")
         private boolean isMerge;
 
         @Option(
@@ -88,8 +94,16 @@ public final class ConflictsCommand implements Callable<Integer> {
                 description = "Resolve only the conflicts whose conflict copy came from the given node.")
         private @Nullable String node;
 
-        @Option(names = "--dry-run", description = "Only list the conflict copies, and change nothing.")
+        @Option(
+                names = "--dry-run",
+                description =
+                        "Only list the conflict copies, and change nothing. With --merge, a terminal also shows each merged text.")
         private boolean isTrial;
+
+        @Option(
+                names = "--show",
+                description = "With --merge and --dry-run: show each merged text even if the output is not a terminal.")
+        private boolean isShown;
 
         @Override
         public Integer call() throws InterruptedException {
@@ -101,6 +115,10 @@ public final class ConflictsCommand implements Callable<Integer> {
                 LogFormat.tell("--keep must be one of " + String.join(", ", CHOICES));
                 return ExitCode.WRONG_USAGE;
             }
+            if (isShown && !(isMerge && isTrial)) {
+                LogFormat.tell("--show needs --merge and --dry-run");
+                return ExitCode.WRONG_USAGE;
+            }
             return api.run(this::settle);
         }
 
@@ -110,9 +128,15 @@ public final class ConflictsCommand implements Callable<Integer> {
         private int settle(ApiClient client) throws IOException, InterruptedException {
             String top = path == null ? "" : PathResolver.find(path, Path.of(""), client);
             client.requireKnown(node);
+            ResolvedArguments.tell(client, top);
             List<Conflict> open = chosen(top, client);
             if (isTrial) {
-                open.forEach(one -> System.out.println(one.copy()));
+                for (Conflict one : open) {
+                    System.out.println(one.copy());
+                    if (isMerge && (isShown || Screen.OUT.isTerminal())) {
+                        showMerge(one, client);
+                    }
+                }
                 return ExitCode.OK;
             }
             int settled = 0;
@@ -125,6 +149,21 @@ public final class ConflictsCommand implements Callable<Integer> {
             System.out.println(settled + (settled == 1 ? " conflict is" : " conflicts are") + " settled");
             refusals.forEach(LogFormat::tell);
             return refusals.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+        }
+
+        private static void showMerge(Conflict conflict, ApiClient client) throws IOException {
+            ApiClient.Answer answer = client.get(
+                    "/v1/conflicts/merge?copy=" + URLEncoder.encode(conflict.copy(), StandardCharsets.UTF_8));
+            if (answer.statusCode() == HttpURLConnection.HTTP_CONFLICT) {
+                System.out.println("--- " + answer.refusal().getMessage());
+                return;
+            }
+            JsonNode merge = ApiClient.parse(answer);
+            System.out.println("--- " + conflict.file()
+                    + (merge.path("overlaps").asInt() == 0
+                            ? " would become:"
+                            : " would not be merged, because the marked changes conflict:"));
+            merge.path("text").asString().lines().forEach(System.out::println);
         }
 
         private List<Conflict> chosen(String top, ApiClient client) throws IOException {

@@ -8,6 +8,8 @@ import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.PathResolver;
+import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.client.VolumeOption;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.Consent;
@@ -16,6 +18,7 @@ import dev.lockstep.interfaces.cli.text.ProgressLine;
 import dev.lockstep.interfaces.cli.text.Table;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,11 +99,13 @@ public final class EraseCommand implements Callable<Integer> {
 
     private int erase(ApiClient client) throws IOException, InterruptedException {
         path = volume.resolve(path, client);
-        String uri = "/v1/erase/" + PathArgument.uri(path, client);
+        String resolved = PathResolver.findUnambiguous(path, Path.of(""), client);
+        String uri = "/v1/erase/" + PathArgument.encode(resolved);
         String moment = olderThan == null ? null : Moment.of(olderThan, client);
         var _ = client.sync(SYNC_MAX);
         ApiClient.Answer planned = client.post(uri, new RequestBodies.Erase(moment, true, null), ANSWER_MAX);
         ErasurePlan plan = planned.as(ErasurePlan.class);
+        ResolvedArguments.tell(client, resolved, moment);
         boolean isPlanOnly = isDry || (isJson && !isAgreed);
         if (!isJson || isPlanOnly) {
             System.out.println(isJson ? planned.text() : text(plan, path));
@@ -123,8 +128,10 @@ public final class EraseCommand implements Callable<Integer> {
             System.out.println(result);
         } else if (unfinished.isEmpty()) {
             System.out.println(
-                    "Erased on every member. Copies in backups, on removed servers and in free disk blocks are not"
-                            + " erased.");
+                    plan.versions() == 0
+                            ? "Nothing was erased, because no old version was found."
+                            : "Erased on every member. Copies in backups, on removed servers and in free disk blocks are not"
+                                    + " erased.");
         }
         if (unfinished.isEmpty()) {
             return ExitCode.OK;
@@ -183,6 +190,10 @@ public final class EraseCommand implements Callable<Integer> {
         }
         if (plan.hasMoreShared()) {
             lines.add("  and more");
+        }
+        if (!plan.otherReleases().isEmpty()) {
+            lines.add("Other releases have this path, too. To remove it completely, delete and erase these paths:");
+            plan.otherReleases().forEach(one -> lines.add("  " + one));
         }
         return String.join("\n", lines);
     }

@@ -3,7 +3,10 @@ package dev.lockstep.interfaces.cli.files;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.PathResolver;
+import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.text.Amount;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -32,7 +35,10 @@ public final class ForgetCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Duration timeout = Duration.ofSeconds(timeoutSeconds);
         return api.run(client -> {
-            String uri = "/v1/forget/" + PathArgument.parse(path, client).uri();
+            // This command takes no revision, so `lib@1.2` is a name, and must not select `lib`.
+            String resolved = PathResolver.find(path.replaceFirst("@$", ""), Path.of(""), client);
+            ResolvedArguments.tell(client, resolved);
+            String uri = "/v1/forget/" + PathArgument.encode(resolved);
             return ApiOptions.print(
                     client.post(uri, new RequestBodies.Timed(timeout.toMillis()), timeout.plusSeconds(5)),
                     "the files are no longer replicated");

@@ -4,7 +4,9 @@ import dev.lockstep.history.verify.SyncReport;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.PathResolver;
+import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.cli.text.ProgressLine;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import java.io.IOException;
@@ -71,6 +73,7 @@ public final class PublishCommand implements Callable<Integer> {
                         "lockstep: " + folder + " is not on this machine; run this command on " + status.node());
                 return ExitCode.FAILED;
             }
+            ResolvedArguments.tell(client, path);
             try {
                 publish(new Releases(folder.resolve(path)), folder, client);
             } catch (FileSystemException refused) {
@@ -92,6 +95,7 @@ public final class PublishCommand implements Callable<Integer> {
                 made = releases.copy(paths[0]);
             }
             release = made.release();
+            LogFormat.tell("copied " + paths[0].toRealPath());
             System.out.println(
                     folder.relativize(release) + ": " + made.files() + (made.files() == 1 ? " file" : " files"));
         }
@@ -101,7 +105,7 @@ public final class PublishCommand implements Callable<Integer> {
             var _ = client.sync(ANSWER_MAX);
         }
         releases.publish(release);
-        releases.keep(keep);
+        releases.keep(keep).forEach(old -> LogFormat.tell("deleted the old release " + old));
         System.out.println(folder.relativize(releases.link()) + " -> " + folder.relativize(release));
     }
 

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.cli.files;
 
+import dev.lockstep.base.model.naming.ReleasePaths;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -49,7 +50,7 @@ record Releases(Path link, InstantSource clock) {
     }
 
     private Path directory() {
-        return link.resolveSibling(link.getFileName() + ".releases");
+        return link.resolveSibling(link.getFileName() + ReleasePaths.SUFFIX);
     }
 
     /// Copies a directory into a new release. If copying fails, the partial copy is removed.
@@ -62,14 +63,16 @@ record Releases(Path link, InstantSource clock) {
                     link + " is a regular file. Specify a symlink, a directory or a path that does not exist yet");
         }
         Files.createDirectories(directory());
-        if (directory().toRealPath().startsWith(from.toRealPath())) {
+        // `cp -a` would copy a symlink instead of the directory that it points to.
+        Path source = from.toRealPath();
+        if (directory().toRealPath().startsWith(source)) {
             throw new Refused(link + " is inside " + from + ": a release cannot contain itself");
         }
         Path release = free(next());
         try {
             // These options preserve times and permissions, and use reflinks if the file system supports them.
-            run("cp", "-a", "--reflink=auto", "-T", "--", from.toString(), release.toString());
-            return new Made(release, compare(from, release));
+            run("cp", "-a", "--reflink=auto", "-T", "--", source.toString(), release.toString());
+            return new Made(release, compare(source, release));
         } catch (IOException | InterruptedException failed) {
             remove(release);
             throw failed;
@@ -185,13 +188,19 @@ record Releases(Path link, InstantSource clock) {
         }
     }
 
-    /// Removes the oldest releases until `count` are left. The current release is never removed.
-    void keep(int count) throws IOException {
+    /// Removes the oldest releases until `count` are left. The current release is never removed, and neither
+    /// is a directory that `lockstep publish` has not named.
+    ///
+    /// @return the removed releases
+    List<Path> keep(int count) throws IOException {
         List<Path> all = new ArrayList<>(all());
         all.remove(current());
-        for (Path old : all.subList(0, Math.max(0, all.size() - count + 1))) {
+        all.removeIf(directory -> time(directory) == null);
+        List<Path> oldest = all.subList(0, Math.max(0, all.size() - count + 1));
+        for (Path old : oldest) {
             remove(old);
         }
+        return oldest;
     }
 
     private static void remove(Path directory) throws IOException {

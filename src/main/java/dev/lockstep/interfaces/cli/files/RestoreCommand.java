@@ -3,12 +3,15 @@ package dev.lockstep.interfaces.cli.files;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.client.RewindRequest;
 import dev.lockstep.interfaces.cli.client.VolumeOption;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +79,8 @@ public final class RestoreCommand implements Callable<Integer> {
                     : ApiOptions.refused(response.refusal());
         }
         Responses.Restoration answer = response.as(Responses.Restoration.class);
+        String index = answer.restored().split("\\.", 2)[0];
+        ResolvedArguments.tell(client, answer.path(), Moment.isLogIndex(index) ? index : null);
         System.out.println(
                 isJson
                         ? response.text()
@@ -94,6 +99,7 @@ public final class RestoreCommand implements Callable<Integer> {
             return ApiOptions.refused(refusal);
         }
         Responses.Preview plan = planned.as(Responses.Preview.class);
+        ResolvedArguments.tell(client, URI.create("/" + uri).getPath().substring(1), Long.toString(plan.at()));
         if (!isJson) {
             System.out.println(new RewindText(path, null).of(plan));
         }

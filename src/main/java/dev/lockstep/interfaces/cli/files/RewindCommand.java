@@ -5,10 +5,13 @@ import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.PathResolver;
+import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.client.RewindRequest;
 import dev.lockstep.interfaces.cli.client.VolumeOption;
 import dev.lockstep.interfaces.cli.text.Consent;
 import dev.lockstep.interfaces.cli.text.ExitCode;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -76,12 +79,18 @@ public final class RewindCommand implements Callable<Integer> {
         }
         return api.run(client -> {
             path = volume.resolve(path, client);
-            String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
-            RewindRequest request =
-                    new RewindRequest(client, uri, Moment.of(moment, client), Objects.toString(node, ""), isKeepingNew);
+            String resolved = path.isEmpty() ? "" : PathResolver.find(path, Path.of(""), client);
+            RewindRequest request = new RewindRequest(
+                    client,
+                    PathArgument.encode(resolved),
+                    Moment.of(moment, client),
+                    Objects.toString(node, ""),
+                    isKeepingNew);
             client.requireKnown(node);
+            ResolvedArguments.tell(client, resolved, request.to());
             ApiClient.Answer answer = request.plan();
             Responses.Preview plan = answer.as(Responses.Preview.class);
+
             boolean isToDo = !isDry && !RewindText.isEmpty(plan) && (isAgreed || !isJson);
             if (!isJson || !isToDo) {
                 System.out.println(isJson ? answer.text() : new RewindText(path, node).of(plan));

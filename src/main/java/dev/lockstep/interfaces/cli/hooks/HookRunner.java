@@ -3,6 +3,7 @@ package dev.lockstep.interfaces.cli.hooks;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ChangeStream;
+import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -20,9 +22,9 @@ import tools.jackson.databind.JsonNode;
 /// Runs one hook at least once after every matching change, until the thread is interrupted. Each runner needs
 /// its own thread.
 ///
-/// The runner long-polls the API route `/v1/changes`. The node reports a change as soon as the change is written
-/// to the folder, or after 10 s at the latest. Changes are collected into a batch until none has arrived for 200
-/// ms, but for at most 5 s. Each batch causes one run of [HookCommand].
+/// The runner long-polls the API route `/v1/changes`. A change counts once it is written to the folder, and
+/// [LateChanges] keeps it until then. Changes are collected into a batch until none has arrived for 200 ms, but for
+/// at most 5 s. Each batch causes one run of [HookCommand].
 ///
 /// The log index in [HookState] advances past a change only after a successful run, so no change is missed after
 /// a restart. A failed run is retried with a backoff from 1 s to 5 minutes. If there are more than 100,000
@@ -49,6 +51,7 @@ public final class HookRunner {
     private final @Nullable Path stateFile;
     private final ApiClient.Connection connection;
     private final String path;
+    private final LateChanges late;
     private final Deque<Instant> ownRuns = new ArrayDeque<>();
     private final List<ChangeStream.Received> changes = new ArrayList<>();
     /// True if the next run of the hook gets no list of changes, and so has to process all files. This happens in
@@ -66,6 +69,7 @@ public final class HookRunner {
         this.path = path;
         this.stateFile = stateFile;
         this.connection = connection;
+        this.late = new LateChanges(connection, hook.paths(), this::stream);
     }
 
     Hook hook() {
@@ -87,7 +91,9 @@ public final class HookRunner {
             String now = since == null ? now() : since;
             isAll = hook.isAtStart();
             before = new HookState(now, null, null, null);
-            if (since == null && !isAll) {
+            if (isAll) {
+                late.replaceWithRange(Long.parseLong(now), Long.parseLong(now));
+            } else if (since == null) {
                 save(before);
             }
         } else {
@@ -116,7 +122,9 @@ public final class HookRunner {
                 isAll = true;
                 failures = 0;
                 changes.clear();
-                state = state.at(now());
+                String now = now();
+                late.replaceWithRange(savedIndex(), Long.parseLong(now));
+                state = state.at(now);
                 stream = stream(state.index());
             }
         }
@@ -144,10 +152,10 @@ public final class HookRunner {
     /// @param seconds how long to wait for the first change
     private String gather(ChangeStream stream, int seconds) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-        ChangeStream.Page page = stream.next(seconds);
+        ChangeStream.Page page = next(stream, seconds);
         while (page.changes().isEmpty() && System.nanoTime() - deadline < 0 && seconds != Integer.MAX_VALUE) {
-            page = stream.next(
-                    (int) Duration.ofNanos(deadline - System.nanoTime()).toSeconds() + 1);
+            page = next(
+                    stream, (int) Duration.ofNanos(deadline - System.nanoTime()).toSeconds() + 1);
         }
         long begunNanos = System.nanoTime();
         while (!page.changes().isEmpty()) {
@@ -156,9 +164,26 @@ public final class HookRunner {
                 break;
             }
             Thread.sleep(QUIET_MILLIS);
-            page = stream.next(0);
+            page = next(stream, 0);
         }
         return page.index();
+    }
+
+    /// Returns the next changes that are in the folder.
+    private ChangeStream.Page next(ChangeStream stream, int seconds) throws IOException, InterruptedException {
+        ChangeStream.Page page = stream.next(late.isEmpty() ? seconds : Math.min(seconds, 1));
+        List<ChangeStream.Received> placed = late.sift(page.changes());
+        if (late.size() > CHANGES_MAX) {
+            late.replaceWithRange(savedIndex(), Long.parseLong(page.index()));
+            isAll = true;
+        }
+        isAll |= late.hasRangeAdvanced();
+        return new ChangeStream.Page(page.index(), placed);
+    }
+
+    /// Returns 0 if the hook was started from a time and has not advanced yet.
+    private long savedIndex() {
+        return Moment.isLogIndex(state.index()) ? Long.parseLong(state.index()) : 0;
     }
 
     private void add(List<ChangeStream.Received> more) {
@@ -168,12 +193,14 @@ public final class HookRunner {
         }
         if (!isAll) {
             changes.addAll(more);
+            changes.sort(Comparator.comparingLong(change -> change.line().index()));
         }
     }
 
     private void passed(String index) throws IOException {
-        if (Long.parseLong(index) - Long.parseLong(state.index()) >= SAVE_EVERY_INDEXES) {
-            save(state.at(index));
+        long settled = late.settledIndex(Long.parseLong(index));
+        if (settled - savedIndex() >= SAVE_EVERY_INDEXES) {
+            save(state.at(Long.toString(settled)));
         }
     }
 
@@ -190,7 +217,7 @@ public final class HookRunner {
         if (result.isDone()) {
             changes.clear();
             isAll = false;
-            save(new HookState(index, ran, result.text(), null));
+            save(new HookState(Long.toString(late.settledIndex(Long.parseLong(index))), ran, result.text(), null));
         } else {
             Instant failed = state.failed() == null ? begun : Objects.requireNonNull(state.failed());
             save(new HookState(state.index(), ran, result.text(), failed));
@@ -201,7 +228,8 @@ public final class HookRunner {
     private HookCommand.Ending result(Path folder, String index) throws InterruptedException {
         try {
             if (hook.servers() != Hook.Servers.ALL) {
-                return new LockedHook(hook, folder, index, isAll).run(connection.open(), changes);
+                return new LockedHook(hook, folder, index, late.settledIndex(Long.parseLong(index)), isAll)
+                        .run(connection.open(), changes);
             }
             List<JsonNode> lines =
                     changes.stream().map(ChangeStream.Received::json).toList();

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -83,15 +84,19 @@ final class CommandWatchdog {
         }
     }
 
-    /// Stops the processes that the command has left behind, and waits until they are gone.
-    ///
-    /// @return false if the watchdog had already stopped the command
-    boolean finish() throws InterruptedException {
-        try {
-            process.getOutputStream().close();
-        } catch (IOException ended) {
-            // The exit status tells why the watchdog has exited.
-        }
-        return process.waitFor() == 0;
+    enum SessionEnd {
+        EXITED,
+        CHILDREN_STOPPED,
+        LEASE_ENDED
+    }
+
+    /// Waits for the processes that the command has left behind, and stops them after the timeout.
+    SessionEnd finish(Duration timeout) throws InterruptedException {
+        order("linger " + timeout.toNanos() / CENTISECOND_NANOS);
+        return switch (process.waitFor()) {
+            case 0 -> SessionEnd.EXITED;
+            case 2 -> SessionEnd.CHILDREN_STOPPED;
+            default -> SessionEnd.LEASE_ENDED;
+        };
     }
 }

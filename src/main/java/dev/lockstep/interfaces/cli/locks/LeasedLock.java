@@ -9,13 +9,16 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster lock that this process holds. A background thread renews the lease until the lock is released or lost.
 /// Thread-safe.
 public final class LeasedLock {
+    /// How long the lock is held for the child processes of a command that has exited, by default.
+    public static final int CHILDREN_SECONDS = 30;
     /// How long a release waits for large files to be committed.
-    private static final Duration COMMIT_MAX = Duration.ofMinutes(10);
+    public static final Duration COMMIT_MAX = Duration.ofMinutes(10);
     /// How long a request is repeated while the node is restarting, or no majority answers.
     private static final Duration OUTAGE_MAX = Duration.ofSeconds(30);
 
@@ -23,16 +26,18 @@ public final class LeasedLock {
     private final String uri;
     private final String id;
     private final LockState granted;
+    private final String predecessor;
     private final Lease lease;
     private final Thread renewing;
     private volatile @Nullable CommandWatchdog watchdog;
 
     /// @param askedNanos when the request was sent that acquired the lock
-    LeasedLock(ApiClient client, String uri, String id, LockState granted, long askedNanos) {
+    LeasedLock(ApiClient client, String uri, String id, LockState granted, String predecessor, long askedNanos) {
         this.client = client;
         this.uri = uri;
         this.id = id;
         this.granted = granted;
+        this.predecessor = predecessor;
         this.lease = new Lease(CommandWatchdog::nowNanos, askedNanos);
         this.renewing = Thread.ofPlatform().daemon().name("lease").start(this::renew);
     }
@@ -69,6 +74,11 @@ public final class LeasedLock {
                 "/v1/locks/" + uri,
                 new RequestBodies.Lock(action, id, false, 0, coveredIndex, LockWait.ROUND.toMillis()),
                 timeout);
+    }
+
+    /// Returns the node of the last holder for which this process had to wait, or an empty string.
+    String predecessor() {
+        return predecessor;
     }
 
     boolean isLost() {
@@ -109,12 +119,17 @@ public final class LeasedLock {
         return running != null;
     }
 
-    /// Stops the processes that the command has left behind.
+    /// Waits for the processes that the command has left behind, and stops them after the timeout.
     ///
+    /// @param tell receives a message if processes were stopped
     /// @throws LockWait.Failed if the command was stopped because the lease had ended
-    public void finish() throws LockWait.Failed, InterruptedException {
+    public void finish(Duration timeout, Consumer<String> tell) throws LockWait.Failed, InterruptedException {
         CommandWatchdog running = watchdog;
-        if (running != null && !running.finish()) {
+        CommandWatchdog.SessionEnd end = running == null ? CommandWatchdog.SessionEnd.EXITED : running.finish(timeout);
+        if (end == CommandWatchdog.SessionEnd.CHILDREN_STOPPED) {
+            tell.accept("child processes of the command were stopped, because they were still running "
+                    + timeout.toSeconds() + " s after it had exited");
+        } else if (end == CommandWatchdog.SessionEnd.LEASE_ENDED) {
             throw new LockWait.Failed("the command was stopped, because its lease could not be renewed for "
                     + Lease.LENGTH.toSeconds() + " s; run `lockstep status` to see why");
         }

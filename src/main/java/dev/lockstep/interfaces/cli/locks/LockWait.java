@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Waits for a cluster lock, and then for the files at and below its path.
@@ -44,9 +45,10 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
     ///
     /// @param lockTimeout how long to wait while somebody else holds the lock, or no majority answers
     /// @param filesTimeout how long to wait in all, if the files are slow to arrive
-    /// @param held receives the lock as soon as it is held, so that a signal handler can abandon it
+    /// @param held receives the lock as soon as it is held, so that a signal handler can abandon it. Returns
+    ///     whether the files are needed
     /// @return empty if the job has run within its period
-    public Optional<LeasedLock> acquire(Duration lockTimeout, Duration filesTimeout, Consumer<LeasedLock> held)
+    public Optional<LeasedLock> acquire(Duration lockTimeout, Duration filesTimeout, Predicate<LeasedLock> held)
             throws IOException, InterruptedException {
         long begunNanos = System.nanoTime();
         for (Duration turn = FIRST_TURN; ; turn = Collections.min(List.of(turn.multipliedBy(2), LockedRun.FOREVER))) {
@@ -54,10 +56,11 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
             if (lock == null) {
                 return Optional.empty();
             }
-            held.accept(lock);
+
             boolean isReady = false;
             try {
-                isReady = gather(lock, begunNanos + filesTimeout.toNanos(), System.nanoTime() + turn.toNanos());
+                isReady = !held.test(lock)
+                        || gather(lock, begunNanos + filesTimeout.toNanos(), System.nanoTime() + turn.toNanos());
             } finally {
                 if (!isReady) {
                     lock.abandon();
@@ -75,6 +78,7 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
         String id = UUID.randomUUID().toString();
         RequestBodies.Lock request = new RequestBodies.Lock("acquire", id, isTakeover, period.toMillis(), 0, 0);
         String told = "";
+        String predecessor = "";
         while (true) {
             long askedNanos = CommandWatchdog.nowNanos();
             LockState state = null;
@@ -86,8 +90,9 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
             } catch (IOException failed) {
                 reason = temporary(failed);
             }
-            LeasedLock lock =
-                    state != null && state.isGranted() ? new LeasedLock(client, uri, id, state, askedNanos) : null;
+            LeasedLock lock = state != null && state.isGranted()
+                    ? new LeasedLock(client, uri, id, state, predecessor, askedNanos)
+                    : null;
             if (state != null && state.isRecent()) {
                 Optional.ofNullable(lock).ifPresent(LeasedLock::abandon);
                 return null;
@@ -104,6 +109,9 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
                 tell.accept(reason);
             }
             told = gist;
+            predecessor = state == null || state.holder() == null
+                    ? predecessor
+                    : state.holder().node();
             awaitChange(state, deadline);
         }
     }
@@ -168,7 +176,7 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
             String reason;
             try {
                 GatherReport report = client.postQuietly(
-                                "/v1/gather/" + uri,
+                                "/v1/gather/" + uri + "?lock=true&predecessor=" + lock.predecessor(),
                                 new RequestBodies.Gather(false, ROUND.toMillis()),
                                 ROUND.multipliedBy(6))
                         .as(GatherReport.class);

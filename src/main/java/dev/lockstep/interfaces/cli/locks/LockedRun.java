@@ -6,6 +6,7 @@ import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +33,7 @@ final class LockedRun {
 
     private final String name;
     private final List<String> command;
+    private final Duration childrenTimeout;
     private @Nullable LeasedLock lock;
     private boolean hasEnded;
 
@@ -47,7 +49,7 @@ final class LockedRun {
     }
 
     /// @param name the path of the lock, as the user typed it
-    LockedRun(String name, List<String> command) {
+    LockedRun(String name, List<String> command, Duration childrenTimeout) {
         if (name.isEmpty() || command.isEmpty()) {
             throw new IllegalArgumentException(
                     "specify a path and a command, as in: lockstep lock reports -- ./append.sh");
@@ -58,6 +60,7 @@ final class LockedRun {
         }
         this.name = name;
         this.command = command;
+        this.childrenTimeout = childrenTimeout;
     }
 
     /// Chooses the node in whose folder the command will work. This matters in a demo, where one machine has
@@ -76,7 +79,14 @@ final class LockedRun {
 
     /// Returns the path of the lock, encoded as in API URLs.
     String uri(ApiClient node) throws IOException {
-        return PathArgument.encode(PathResolver.findFromHere(name, Path.of(""), node));
+        return PathArgument.encode(
+                PathResolver.findLockName(name, name.startsWith("..") ? Path.of("") : workingDirectory(), node));
+    }
+
+    /// Returns the working directory as the shell has entered it, which may be through a published symlink.
+    private static Path workingDirectory() throws IOException {
+        Path logical = Path.of(Objects.requireNonNullElse(System.getenv("PWD"), ""));
+        return Files.exists(logical) && Files.isSameFile(logical, Path.of(".")) ? logical : Path.of("");
     }
 
     /// Returns the exit status for this process.
@@ -86,8 +96,11 @@ final class LockedRun {
         try {
             held = wait.acquire(lockTimeout, filesTimeout, this::holds);
         } catch (LockWait.Failed failed) {
-            LogFormat.tell("the command was not started, because the lock " + name + " is not available: "
-                    + failed.getMessage());
+            // Without the lock, a line in a replicated log would conflict with the output of the holder.
+            if (!PathResolver.isReplicated(Path.of("/proc/self/fd/2"))) {
+                LogFormat.tell("the command was not started, because the lock " + name + " is not available: "
+                        + failed.getMessage());
+            }
             return ExitCode.NOT_IN_TIME;
         }
         try {
@@ -103,16 +116,17 @@ final class LockedRun {
             held.record(0);
         }
         int status = start(held).waitFor();
+        held.finish(childrenTimeout, message -> LogFormat.tell(message + "; see --children-timeout"));
         synchronized (this) {
             hasEnded = true;
         }
-        held.finish();
         held.release();
         return status;
     }
 
-    private synchronized void holds(LeasedLock held) {
+    private synchronized boolean holds(LeasedLock held) {
         lock = held;
+        return true;
     }
 
     private synchronized Process start(LeasedLock held) throws IOException {

@@ -48,6 +48,9 @@ public final class OnceCommand implements Callable<Integer> {
                     "How long to wait for an earlier run that has not ended, or for a majority. The default is the period, but at least one minute.")
     private @Nullable Integer timeoutSeconds;
 
+    @Mixin
+    private ChildrenOption children = new ChildrenOption();
+
     @Override
     public Integer call() throws InterruptedException {
         return api.runOnAll(clients -> {
@@ -57,7 +60,7 @@ public final class OnceCommand implements Callable<Integer> {
             }
             Duration timeout =
                     Duration.ofSeconds(timeoutSeconds == null ? Math.max(period.toSeconds(), 60) : timeoutSeconds);
-            LockedRun run = new LockedRun(name, command);
+            LockedRun run = new LockedRun(name, command, children.timeout());
             ApiClient node = run.node(clients);
             return run.run(new LockWait(node, run.uri(node), true, period, _ -> {}), timeout, timeout);
         });

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.cli.locks;
 
+import dev.lockstep.disk.linux.NativeCalls;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Map;
@@ -14,10 +15,14 @@ final class Signals {
     static final Map<String, Integer> PASSED =
             Map.of("HUP", 1, "INT", 2, "USR1", 10, "USR2", 12, "TERM", 15, "WINCH", 28);
 
+    private static final int QUIT = 3;
+
     private Signals() {}
 
     /// @param handler receives the name of each signal, on a thread of its own
     static void handle(Consumer<String> handler) {
+        // The JVM would print a thread dump into the output of the command, and keep running.
+        NativeCalls.resetSignal(QUIT);
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> callback = Class.forName("sun.misc.SignalHandler");

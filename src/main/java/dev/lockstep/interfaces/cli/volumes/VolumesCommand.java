@@ -4,6 +4,7 @@ import dev.lockstep.history.query.Listing;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.client.VolumeNode;
 import dev.lockstep.interfaces.cli.client.VolumeOption;
 import dev.lockstep.interfaces.cli.text.ExitCode;
@@ -189,6 +190,7 @@ public final class VolumesCommand implements Callable<Integer> {
             return api.run(client -> {
                 Volumes volumes = new Volumes(new VolumeNode(() -> client));
                 VolumeName name = VolumeOption.meant(typed, volumes, Volume.State.LIVE);
+                ResolvedArguments.tell(client, name.path());
                 boolean isRemoved = is(Volume.State.REMOVED, name, volumes);
                 if (isForced) {
                     volumes.removeByForce(name);

@@ -55,6 +55,14 @@ class PathResolverTest {
         node.createContext(
                 "/v1/history/",
                 exchange -> answer(exchange, exchange.getRequestURI().getPath().endsWith("/gone") ? 200 : 404, "{}"));
+        node.createContext(
+                "/v1/deleted/",
+                exchange -> answer(
+                        exchange,
+                        200,
+                        exchange.getRequestURI().getPath().endsWith("/docs/site") ? "{\"deletions\":[{}]}" : "{}"));
+        Files.createSymbolicLink(home.resolve("shared/site"), Path.of("docs"));
+        Files.createSymbolicLink(home.resolve("www"), home.resolve("link/site"));
         node.start();
         client = ApiClient.at(new Address("127.0.0.1", node.getAddress().getPort()));
     }
@@ -115,11 +123,11 @@ class PathResolverTest {
 
     @Test
     void nameOfALockDoesNotDependOnWhichFilesExist() throws Exception {
-        assertThat(PathResolver.findFromHere("a/b", home.resolve("shared/docs"), client))
+        assertThat(PathResolver.findLockName("a/b", home.resolve("shared/docs"), client))
                 .isEqualTo("docs/a/b");
-        assertThat(PathResolver.findFromHere("gone", home.resolve("shared/docs"), client))
+        assertThat(PathResolver.findLockName("gone", home.resolve("shared/docs"), client))
                 .isEqualTo("docs/gone");
-        assertThat(PathResolver.findFromHere("gone", home, client)).isEqualTo("gone");
+        assertThat(PathResolver.findLockName("gone", home, client)).isEqualTo("gone");
     }
 
     @ParameterizedTest
@@ -153,5 +161,61 @@ class PathResolverTest {
     void escapedBytesInAPathArePreserved() throws Exception {
         assertThat(PathResolver.find("docs/\\xff", home.resolve("shared"), client))
                 .isEqualTo("docs/\\xff");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "., site/c, c",
+        "., HOME/shared/site/c, c",
+        "., HOME/www/c, c",
+        "shared, site/c, c",
+        "shared, ./site/c, c",
+        "shared/a, ../site/c, c",
+        "www, c, c",
+        "., site/deleted/file, deleted/file"
+    })
+    void everySpellingFollowsASymlinkExceptInTheNameOfALock(String current, String spelling, String rest)
+            throws Exception {
+        String typed = spelling.replace("HOME", home.toString());
+
+        assertThat(PathResolver.find(typed, home.resolve(current), client)).isEqualTo("docs/" + rest);
+        assertThat(PathResolver.findUnambiguous(typed, home.resolve(current), client))
+                .isEqualTo("docs/" + rest);
+        assertThat(PathResolver.findLockName(typed, home.resolve(current), client))
+                .isEqualTo("site/" + rest);
+    }
+
+    /// `docs/site` is a deleted directory.
+    @ParameterizedTest
+    @CsvSource({
+        "., ., whole folder",
+        "., ./, whole folder",
+        "., x/.., whole folder",
+        "shared/docs, a, can mean",
+        "shared/docs, a/b, can mean",
+        "shared/docs, gone, can mean",
+        "shared/docs, site, can mean",
+        "other, docs, can mean"
+    })
+    void ambiguousPathIsRefusedIfTheCommandCannotBeUndone(String current, String typed, String reason) {
+        assertThatThrownBy(() -> PathResolver.findUnambiguous(typed, home.resolve(current), client))
+                .hasMessageContaining(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "., a/b, a/b",
+        "., ./a, a",
+        "., shared, ''",
+        "shared, ., ''",
+        "shared, a, a",
+        "shared/docs, ., docs",
+        "shared/docs, ./a, docs/a",
+        "shared/docs, c, docs/c",
+        "shared/docs, docs/c, docs/c"
+    })
+    void unambiguousPathKeepsItsMeaning(String current, String typed, String path) throws Exception {
+        assertThat(PathResolver.findUnambiguous(typed, home.resolve(current), client))
+                .isEqualTo(path);
     }
 }

@@ -87,6 +87,25 @@ final class ReleasesTest {
     }
 
     @Test
+    void pruningLeavesADirectoryThatIsNotARelease() throws Exception {
+        Path uploads = Files.createDirectories(site.resolveSibling("site.releases/uploads"));
+        publish("one");
+
+        assertThat(releases.keep(1)).isEmpty();
+        assertThat(uploads).isDirectory();
+    }
+
+    @Test
+    void sourceMayBeASymlinkToADirectory() throws Exception {
+        Files.writeString(Files.createDirectory(home.resolve("out")).resolve("page"), "built");
+
+        releases.publish(releases.copy(Files.createSymbolicLink(home.resolve("latest"), Path.of("out")))
+                .release());
+
+        assertThat(site.resolve("page")).hasContent("built");
+    }
+
+    @Test
     void publishingAReleaseFailsIfTheSourceOrTargetPathIsInvalid() throws Exception {
         publish("one");
         List<String> before = names();
