@@ -65,7 +65,11 @@ final class CatchingUpIT {
             String reason = "changes faster than it can be read";
 
             assertThat(host.done("sync")).contains("vm/disk.raw is not committed: it " + reason);
-            assertThat(host.done("status")).contains("vm/disk.raw: " + reason);
+            // The status omits this line during an election, which a busy machine can cause at any time.
+            Await.assertedByCommand(
+                    "the status names the file",
+                    SOON,
+                    () -> assertThat(host.done("status")).contains("vm/disk.raw: " + reason));
             Shell.Ended gathered =
                     other.run("sync", "--from-all", other.folder().resolve("vm").toString());
             assertThat(gathered.code()).as(gathered.output()).isEqualTo(4);
