@@ -36,7 +36,7 @@ compile() {
 make_copy() {
   rm -rf -- "$1"
   mkdir -p "$1/target"
-  tar --create --directory "$root" --exclude node_modules pom.xml scripts src | tar --extract --directory "$1"
+  tar --create --directory "$root" --exclude node_modules lockstep pom.xml scripts src | tar --extract --directory "$1"
   cp -r -- "$root/target/classes" "$root/target/test-classes" "$root/target/lockstep.jar" \
     "$root/target/node.options" "$root/target/command.options" "$1/target/"
   ln -s -- "$root/target/lib" "$1/target/lib"
