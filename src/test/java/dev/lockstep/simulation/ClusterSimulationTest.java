@@ -226,15 +226,11 @@ final class ClusterSimulationTest {
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         Process other = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        classPath,
-                        Soak.class.getName(),
-                        "hash",
-                        "7")
+                        "-XX:TieredStopAtLevel=1", "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=3", "-cp", classPath, Soak.class.getName(), "hashes", "1", Long.toString(DRAWN))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         String said = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        assertThat(said).isEqualTo(Long.toString(Soak.hash(7)));
+        assertThat(said.lines()).containsExactlyElementsOf(Soak.hashes(1, DRAWN));
     }
 
     @Test

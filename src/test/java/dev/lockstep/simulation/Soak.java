@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 ///     Soak tell SEED               prints the trace of one seed
 ///     Soak routines FIRST COUNT    runs COUNT seeds, using each Routine in turn
 ///     Soak routine SEED            prints the trace of one seed of "routines"
-///     Soak hash SEED               prints a hash of all events in the run of one seed
+///     Soak hashes FIRST COUNT      prints a hash of all events for each seed, to compare two builds or JVMs
 ///     Soak shrink SEED             prints the shortest script that still causes the violation
 ///
 /// System properties select the kind of script:
@@ -77,7 +77,7 @@ final class Soak {
             case "tell" -> tell(script(Long.parseLong(arguments[1])));
             case "routines" -> run(Long.parseLong(arguments[1]), Long.parseLong(arguments[2]), Routine::script);
             case "routine" -> tell(Routine.script(Long.parseLong(arguments[1])));
-            case "hash" -> System.out.println(hash(Long.parseLong(arguments[1])));
+            case "hashes" -> hashes(Long.parseLong(arguments[1]), Long.parseLong(arguments[2])).forEach(System.out::println);
             case "shrink" -> shrink(script(Long.parseLong(arguments[1])));
             default -> {
                 List<String> found = run(Long.parseLong(arguments[0]), Long.parseLong(arguments[1]), Soak::script);
@@ -245,14 +245,17 @@ final class Soak {
         }
     }
 
-    static long hash(long seed) throws IOException {
-        Path snapshots = Files.createTempDirectory("lockstep-simulation");
-        long hash = Simulation.run(ScriptWriter.write(seed, OPTIONS), snapshots, null)
-                .hash();
-        clear(snapshots);
-        Files.delete(snapshots);
-        return hash;
-    }
+    /// Returns one line for each seed, with a hash of all events in its run. Each seed chooses its own options.
+static List<String> hashes(long first, long count) throws IOException {
+Path snapshots = Files.createTempDirectory("lockstep-simulation");
+List<String> hashes = new ArrayList<>();
+for (long seed = first; seed < first + count; seed++) {
+Simulation.Ending ending = Simulation.run(withAnyOptions(seed), snapshots, null);
+hashes.add(seed + " " + Long.toHexString(ending.hash()) + " " + ending.violations());
+clear(snapshots);
+}
+Files.delete(snapshots);
+return hashes; }
 
     private static void tell(Script script) throws IOException {
         Path snapshots = Files.createTempDirectory("lockstep-simulation");

@@ -24,19 +24,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Lists, opens and removes the old file versions in this node's history. Thread-safe.
 public final class OldContents {
-    private static final long REMEMBERED_NANOS = Duration.ofMinutes(2).toNanos();
+    private static final long REMEMBERED_MILLIS = Duration.ofMinutes(2).toMillis();
 
     private final FolderRoot state;
     private final RelativePath history;
     private final Prefixes prefixes;
-    private final long openedNanos;
+    private final long openedNanos; private final InstantSource clock;
     /// The digests of the files that recently moved from the staging directory to the history without ever being
-    /// in the folder. The oldest comes first. Each value is the [System#nanoTime] of the move. Guarded by `this`.
+    /// in the folder. The oldest comes first. Each value is the time of the move. Guarded by `this`.
     private final Map<Digest, Long> unplaced = new LinkedHashMap<>();
 
     OldContents(FolderRoot state, RelativePath history, Prefixes prefixes, InstantSource clock) {
         this.openedNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
-        this.prefixes = prefixes;
+        this.clock = clock; this.prefixes = prefixes;
         this.state = state;
         this.history = history;
     }
@@ -46,12 +46,12 @@ public final class OldContents {
     synchronized void markUnplaced(Digest digest) {
         forgetExpired();
         unplaced.remove(digest);
-        unplaced.put(digest, System.nanoTime());
+        unplaced.put(digest, clock.millis());
     }
 
     private synchronized void forgetExpired() {
         Iterator<Long> oldest = unplaced.values().iterator();
-        while (oldest.hasNext() && System.nanoTime() - oldest.next() > REMEMBERED_NANOS) {
+        while (oldest.hasNext() && Math.abs(clock.millis() - oldest.next()) > REMEMBERED_MILLIS) {
             oldest.remove();
         }
     }

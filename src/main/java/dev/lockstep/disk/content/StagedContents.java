@@ -1,5 +1,6 @@
 package dev.lockstep.disk.content;
 
+import java.util.HashSet;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FileHandle;
@@ -94,7 +95,7 @@ public final class StagedContents {
 
     /// Returns the digests that were passed to [#markCopied] since the last call.
     public Set<Digest> takeCopied() {
-        Set<Digest> taken = Set.copyOf(copied);
+        Set<Digest> taken = new HashSet<>(copied);
         copied.removeAll(taken);
         return taken;
     }

@@ -1,5 +1,6 @@
 package dev.lockstep.disk.content;
 
+import java.util.HashSet;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Name;
@@ -163,7 +164,7 @@ public final class StoredFiles {
 
     /// Returns the digests of the history files that were found to be damaged since the last call.
     public Set<Digest> takeLost() {
-        Set<Digest> taken = Set.copyOf(lost);
+        Set<Digest> taken = new HashSet<>(lost);
         lost.removeAll(taken);
         return taken;
     }

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.transfer;
 
+import java.util.Random;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.NodeId;
@@ -45,17 +46,17 @@ record SourceChoice(
     List<NodeId> of(Content.File content, Optional<RelativePath> path, List<NodeId> candidates)
             throws InterruptedException {
         boolean hasFellows = readers.get().contains(self) && readers.get().size() > 1;
-        List<NodeId> order = new ArrayList<>(candidates);
+        List<NodeId> order = new ArrayList<>(candidates); Random random = new Random(31L * self.hashCode() + content.digest().hashCode());
         if (hasFellows) {
             // Shuffling spreads the downloads of the reader nodes over all nodes that have the content.
-            Collections.shuffle(order);
+            Collections.shuffle(order, random);
         }
         order = new ArrayList<>(ranked(order));
         Optional<NodeId> far = order.stream().filter(this::isFar).findFirst();
         Optional<NodeId> first = far.flatMap(source -> neighbourWith(content, path, source));
         if (hasFellows && content.sizeBytes() > Transfer.LARGE_BYTES) {
             List<NodeId> holders = new ArrayList<>(readers.get());
-            Collections.shuffle(holders);
+            Collections.shuffle(holders, random);
             holders.addAll(order);
             boolean isNearby = first.isPresent();
             holders.removeIf(one -> one.equals(self) || (isNearby && isFar(one)));

@@ -211,7 +211,7 @@ public final class SyncPoints implements TurnTaker {
             }
         }
         released.addAll(contents.staged().takeCopied());
-        Point point = new Point(Math.max(syncedIndex, logIndex), index.writes(), toStage, others, Set.copyOf(released));
+        Point point = new Point(Math.max(syncedIndex, logIndex), index.writes(), toStage, others, new LinkedHashSet<>(released));
         released.clear();
         long placedIndex = backlog.placedIndex();
         Map<Long, Long> generations = writeAge();

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.scan.observed;
 
+import java.util.List;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.Cursor;
@@ -192,8 +193,7 @@ public final class Observation implements Disk {
     }
 
     /// Returns the files in a directory that are new or differ from their index record.
-    public Set<Inode> differingIn(Inode directory) {
-        return Set.copyOf(byDirectory.getOrDefault(directory, Set.of()));
+    public List<Inode> differingIn(Inode directory) { return List.copyOf(byDirectory.getOrDefault(directory, Set.of()));
     }
 
     public boolean isRecordedDirectory(Inode inode) {
