@@ -189,6 +189,11 @@ final class ClusterSimulationTest {
     }
 
     @Test
+    void repairAfterAPowerLossKeepsChangesThatResembleDamage() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED, VmFaults::workAroundPowerLoss)).isEmpty();
+    }
+
+    @Test
     void erasedVersionsAreRemovedEverywhereAndOtherVersionsAreKept() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED, seed -> {
                     Script script =
@@ -226,7 +231,15 @@ final class ClusterSimulationTest {
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         Process other = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1", "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=3", "-cp", classPath, Soak.class.getName(), "hashes", "1", Long.toString(DRAWN))
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UnlockExperimentalVMOptions",
+                        "-XX:hashCode=3",
+                        "-cp",
+                        classPath,
+                        Soak.class.getName(),
+                        "hashes",
+                        "1",
+                        Long.toString(DRAWN))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         String said = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();

@@ -1392,4 +1392,234 @@ final class FoundBySimulationTest {
         happens(65461.880, new Happening.PowerLost(1, 0));
         assertHolds(new Setting(9615421, 3, 4000000, false, 11, 2000000, true, true, false, true, false));
     }
+
+    @Test
+    void fileEmptiedByAPowerLossIsNotReplicated() {
+        acts(700.000, 3, new UserStep.Open(1, at(".~lock.a#"), UserStep.Opening.APPEND), 0);
+        acts(711.081, 3, new UserStep.Write(1, 1, 2), 0);
+        acts(711.081, 3, new UserStep.Close(1), 3);
+        acts(909.345, 4, new UserStep.MakeDirectories(at(".#b")), 12);
+        acts(910.190, 4, new UserStep.Rename(at(".#b"), at("t"), RenameMode.NO_REPLACE), 0);
+        acts(928.464, 2, new UserStep.Remove(at(".~lock.a#")), 12);
+        happens(1372.670, new Happening.PowerLost(4, 26));
+        acts(1605.881, 4, new UserStep.MakeDirectories(at(".#b")), 0);
+        acts(1605.881, 4, new UserStep.Rename(at("t"), at(".#b/.~lock.a#"), RenameMode.REPLACE), 0);
+        happens(2856.899, new Happening.Started(4));
+        assertHolds(new Setting(600816, 4, 1, true, 18, 2000000, true, true, false, true, false));
+    }
+
+    @Test
+    void appendedLineSurvivesAnOverwriteOfTheRenamedFile() {
+        acts(3006.118, 2, new UserStep.Open(9000003, at("a"), UserStep.Opening.APPEND), 6);
+        acts(3086.849, 2, new UserStep.Close(9000003), 0);
+        acts(3528.099, 3, new UserStep.Open(9000007, at("a"), UserStep.Opening.EXISTING), 11);
+        acts(3771.567, 1, new UserStep.Open(9000009, at("a"), UserStep.Opening.APPEND), 0);
+        acts(3771.567, 1, new UserStep.Write(9000009, 9000010, 1), 6);
+        acts(4257.230, 3, new UserStep.Rename(at("a"), at("a~"), RenameMode.REPLACE), 0);
+        acts(4262.528, 3, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 7);
+        acts(5117.918, 3, new UserStep.WriteBack(9000007, 9000008), 28);
+        assertHolds(new Setting(307781, 4, 1, false, Long.MAX_VALUE, 200000000, true, true, false, true, false));
+    }
+
+    @Test
+    void newFileDoesNotInheritAnAclThroughASymlink() {
+        acts(1018.816, 3, new UserStep.Open(5, at("a"), UserStep.Opening.TRUNCATE), 0);
+        acts(1034.358, 3, new UserStep.Close(5), 0);
+        acts(5792.146, 2, new UserStep.ChangeMode(at("a"), 493), 0);
+        acts(5792.146, 3, new UserStep.RemoveTree(at("a")), 26);
+        acts(5792.146, 3, new UserStep.MakeSymlink(at("a"), "b/a/15"), 0);
+        acts(6523.232, 1, new UserStep.Open(11, at("~a"), UserStep.Opening.TRUNCATE), 0);
+        acts(6523.512, 1, new UserStep.Rename(at("~a"), at("a"), RenameMode.REPLACE), 3);
+        assertHolds(new Setting(107562, 3, 1000000, true, Long.MAX_VALUE, 2000000, true, true, false, true));
+    }
+
+    @Test
+    void directorySwapWaitsForANewFile() {
+        acts(700.000, 1, new UserStep.MakeDirectories(at("e")), 0);
+        acts(700.000, 1, new UserStep.Open(1, at("e/f0"), UserStep.Opening.TRUNCATE), 0);
+        acts(700.000, 1, new UserStep.Close(1), 0);
+        happens(1221.010, new Happening.CutOff(3));
+        acts(3750.000, 1, new UserStep.MakeDirectories(at("e.next")), 0);
+        acts(3762.349, 1, new UserStep.Open(45, at("e.next/f0"), UserStep.Opening.TRUNCATE), 0);
+        acts(3849.902, 1, new UserStep.Rename(at("e"), at("e.next"), RenameMode.EXCHANGE), 10);
+        acts(3876.233, 1, new UserStep.RemoveTree(at("e.next")), 0);
+        assertHolds(new Setting(2010246, 3, 4000000, true, Long.MAX_VALUE, 2000000, true, true, false, true));
+    }
+
+    @Test
+    void emptiedLockFileOfADeletedEntryIsRemoved() {
+        acts(964.957096, 2, new UserStep.Open(3, at("~$c.doc"), UserStep.Opening.TRUNCATE), 21);
+        acts(982.655403, 2, new UserStep.Write(3, 5, 1), 0);
+        acts(1009.011108, 2, new UserStep.Write(3, 6, 4500), 7);
+        happens(1009.011109, new Happening.Gathers(4, 97902));
+        acts(3023.450877, 1, new UserStep.Remove(at("~$c.doc")), 9);
+        happens(3169.799364, new Happening.PowerLostEverywhere());
+        assertHolds(new Setting(9809530, 4, 1000000, true, Long.MAX_VALUE, 2000000, true, true, false, true, false));
+    }
+
+    @Test
+    void emptiedLockFileInADeletedDirectoryIsRemoved() {
+        acts(700.000000, 4, new UserStep.MakeDirectories(at("d/.#b")), 0);
+        acts(700.535247, 4, new UserStep.Open(1, at("d/.#b/.~lock.a#"), UserStep.Opening.APPEND), 0);
+        acts(700.704510, 1, new UserStep.Open(3, at(".#b"), UserStep.Opening.TRUNCATE), 0);
+        acts(701.431346, 1, new UserStep.Write(3, 5, 4500), 0);
+        acts(724.784685, 1, new UserStep.Close(3), 0);
+        acts(2114.340874, 4, new UserStep.Write(1, 1, 2), 1);
+        happens(3780.093576, new Happening.PowerLostEverywhere());
+        happens(3830.093576, new Happening.Started(1));
+        happens(3830.093576, new Happening.Started(2));
+        happens(3830.093576, new Happening.Started(3));
+        acts(7449.177319, 1, new UserStep.RemoveTree(at("d")), 0);
+        assertHolds(new Setting(9813903, 4, 1, false, Long.MAX_VALUE, 2000000, true, true, false, true, false));
+    }
+
+    @Test
+    void tornLockFileMakesWayForADirectory() {
+        happens(249.075535, new Happening.Killed(3, 52));
+        acts(700.000000, 1, new UserStep.Open(1, at(".~lock.a#"), UserStep.Opening.APPEND), 0);
+        happens(933.956069, new Happening.Started(3));
+        acts(1004.383956, 3, new UserStep.MakeDirectories(at(".~lock.a#")), 9);
+        acts(1004.383956, 1, new UserStep.Open(4, at(".~lock.a#"), UserStep.Opening.TRUNCATE), 0);
+        acts(1004.383956, 1, new UserStep.Write(4, 7, 1), 0);
+        acts(1004.383956, 1, new UserStep.Write(4, 8, 2), 6);
+        acts(2282.423582, 1, new UserStep.RemoveTree(at(".~lock.a#")), 0);
+        acts(2282.423582, 1, new UserStep.Rename(at("t"), at(".~lock.a#"), RenameMode.REPLACE), 0);
+        acts(2282.423582, 3, new UserStep.MakeDirectories(at(".~lock.a#/.~lock.a#")), 17);
+        acts(2528.662658, 1, new UserStep.SaveRules("/a/*\n!/a/b\n"), 5);
+        happens(3523.813642, new Happening.PowerLostEverywhere());
+        acts(3573.777471, 3, new UserStep.Write(2, 3, 2), 8);
+        assertHolds(new Setting(9818600, 3, 4000000, false, Long.MAX_VALUE, 2000000, true, true, false, true, false));
+    }
+
+    @Test
+    void tornCopyOfAnOldRevisionIsRepairedDespiteASlowClock() {
+        happens(2224.416020, new Happening.TakesImage(1));
+        acts(2683.425534, 1, new UserStep.MakeDirectories(at("c")), 0);
+        acts(2683.425534, 1, new UserStep.MakeDirectories(at("c/a")), 12);
+        acts(2683.425534, 3, new UserStep.MakeDirectories(at("d/d")), 11);
+        acts(3085.809280, 2, new UserStep.MakeDirectories(at("c/c")), 13);
+        acts(3085.809280, 2, new UserStep.Open(2, at("c/c/b"), UserStep.Opening.TRUNCATE), 1);
+        acts(3097.569944, 2, new UserStep.Close(2), 5);
+        acts(3772.878127, 2, new UserStep.MakeDirectories(at("a")), 33);
+        acts(3772.878127, 2, new UserStep.Open(6, at("b"), UserStep.Opening.EXCLUSIVE), 8);
+        acts(3772.953605, 2, new UserStep.Open(5, at("a/b"), UserStep.Opening.APPEND), 0);
+        acts(3773.147688, 2, new UserStep.Write(6, 12, 2), 0);
+        acts(3773.835854, 2, new UserStep.Close(6), 0);
+        acts(3782.322815, 2, new UserStep.Close(5), 19);
+        happens(4017.061668, new Happening.RestoresImage(1, true));
+        happens(4017.061668, new Happening.ClockSteps(1, -95278914966L));
+        happens(4304.592067, new Happening.Started(1));
+        happens(5060.929835, new Happening.PowerLost(1, 17));
+        happens(5110.929835, new Happening.Started(1));
+        assertHolds(new Setting(20000528, 3, 1, false, 11, 2000000, true, true, false, true, false));
+    }
+
+    @Test
+    void syncCoversAWriteThroughADeletedHardLink() {
+        acts(710.684980, 3, new UserStep.Open(1, at("~a"), UserStep.Opening.TRUNCATE), 0);
+        acts(710.684980, 3, new UserStep.Rename(at("~a"), at("a"), RenameMode.REPLACE), 0);
+        acts(885.531721, 1, new UserStep.Link(at("a"), at("b")), 2);
+        acts(986.391213, 1, new UserStep.Open(6, at("a"), UserStep.Opening.APPEND), 5);
+        happens(1727.475783, new Happening.CutOff(2));
+        acts(2483.932690, 1, new UserStep.RemoveTree(at("a")), 11);
+        acts(3672.154455, 1, new UserStep.Write(6, 7, 1), 15);
+        happens(4708.496644, new Happening.Gathers(1, 847650));
+        assertHolds(new Setting(9815904, 3, 1000000, true, Long.MAX_VALUE, 2000000, true, true, false, true, false));
+    }
+
+    @Test
+    void versionThatReturnsWithARestoredDiskIsCopied() {
+        acts(720.242061, 1, new UserStep.Open(2, at("a"), UserStep.Opening.TRUNCATE), 0);
+        acts(720.242061, 1, new UserStep.Write(2, 2, 4500), 7);
+        acts(720.242061, 1, new UserStep.Close(2), 2);
+        happens(3310.534834, new Happening.TakesImage(2));
+        happens(3310.534835, new Happening.Gathers(1, 764176));
+        acts(6896.429114, 1, new UserStep.Remove(at("a")), 12);
+        acts(6917.694877, 2, new UserStep.RemoveTree(at("a")), 5);
+        happens(10123.664416, new Happening.RestoresImage(2, false));
+        assertHolds(new Setting(9701319, 3, 1, true, Long.MAX_VALUE, 2000000, false, false, true, true, false));
+    }
+
+    @Test
+    void versionThatReappearsAfterAPowerLossIsCopied() {
+        acts(3984.216312, 2, new UserStep.Open(9000027, at("a"), UserStep.Opening.APPEND), 0);
+        acts(3984.216312, 2, new UserStep.Write(9000027, 9000028, 1), 11);
+        acts(3984.216312, 2, new UserStep.Close(9000027), 1);
+        happens(8649.542395, new Happening.Gathers(1, 41682));
+        happens(9323.043134, new Happening.PowerLost(2, 0));
+        acts(9981.706578, 1, new UserStep.Open(9000031, at("a"), UserStep.Opening.APPEND), 3);
+        acts(9981.706578, 1, new UserStep.Write(9000031, 9000032, 1), 7);
+        acts(9981.706578, 3, new UserStep.Open(9000033, at("a"), UserStep.Opening.TRUNCATE), 2);
+        acts(10390.941237, 2, new UserStep.Export(at("a"), 9000036, 1), 1);
+        assertHolds(new Setting(20000535, 3, 10000000, false, Long.MAX_VALUE, 2000000, true, true, false, true, false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            longs = {9701319, 9713625, 9807379, 9809530, 9813903, 9814423, 9815904, 9818548, 9818600, 20002989, 21002220
+            })
+    void seedWithRandomOptionsHasNoViolation(long seed) {
+        assertThat(Simulation.run(Soak.withAnyOptions(seed), snapshots, null).violations())
+                .isEmpty();
+    }
+
+    @Test
+    void restartedNodePrunesItsHistoryToTheLimit() {
+        assertThat(Simulation.run(RewindOracle.script(10300010), snapshots, null)
+                        .violations())
+                .isEmpty();
+    }
+
+    /// The scan pauses while more than 1,024 changes are waiting for their commit.
+    @Test
+    void directoryThatWasRecreatedWhileTheScanWasPausedStaysEmptyAfterAPowerLoss() {
+        acts(700, 1, new UserStep.MakeDirectories(at("d")), 0);
+        acts(700, 1, new UserStep.MakeSymlink(at("d/old"), "x"), 0);
+        happens(7_000, new Happening.CutOff(1));
+        for (int i = 0; i < 1_100; i++) {
+            acts(8_000, 1, new UserStep.MakeDirectories(at("many" + i)), 0);
+        }
+        acts(12_000, 1, new UserStep.RemoveTree(at("d")), 0);
+        acts(12_000, 1, new UserStep.MakeDirectories(at("d")), 0);
+        happens(90_000, new Happening.IsFinal(1));
+        happens(90_000, new Happening.PowerLost(1, 0));
+        assertHolds(FINE);
+    }
+
+    @Test
+    void newFileThatWasMergedWithAnEqualOneIsRepairedAfterAPowerLoss() {
+        acts(832.409881, 5, new UserStep.Open(9000001, at("Thumbs.db"), UserStep.Opening.APPEND), 0);
+        acts(3205.527383, 5, new UserStep.Open(9000009, at("a"), UserStep.Opening.APPEND), 0);
+        acts(3205.527383, 5, new UserStep.Close(9000009), 0);
+        happens(3222.176493, new Happening.CutOff(1));
+        acts(3478.994743, 3, new UserStep.Open(9000011, at("a"), UserStep.Opening.APPEND), 5);
+        acts(3478.994743, 3, new UserStep.Close(9000011), 0);
+        acts(3633.117071, 5, new UserStep.MakeDirectories(at("~$c.doc/~$c.doc")), 0);
+        acts(3764.016203, 4, new UserStep.Open(9000015, at("a"), UserStep.Opening.APPEND), 13);
+        acts(3764.016203, 4, new UserStep.Write(9000015, 9000016, 1), 12);
+        acts(3764.016203, 4, new UserStep.Close(9000015), 4);
+        happens(3947.018287, new Happening.PowerLost(5, 0));
+        assertHolds(new Setting(21001311, 5, 10000000, false, 16, 200000000, true, true, false, true, false));
+    }
+
+    @Test
+    void syncCoversTheOtherHardLinksOfAnEditedFile() {
+        acts(2328.281564, 1, new UserStep.Open(7, at("b"), UserStep.Opening.EXCLUSIVE), 0);
+        acts(2329.049956, 1, new UserStep.Close(7), 11);
+        acts(2479.518458, 1, new UserStep.Link(at("b"), at("a")), 0);
+        acts(2481.395156, 2, new UserStep.MakeDirectories(at("a")), 5);
+        acts(2671.831510, 1, new UserStep.Open(10, at("b"), UserStep.Opening.APPEND), 6);
+        acts(2671.831510, 1, new UserStep.Write(10, 13, 1), 0);
+        acts(2671.831510, 1, new UserStep.Close(10), 15);
+        acts(2671.831510, 1, new UserStep.MakeDirectories(at("a")), 0);
+        happens(2671.831511, new Happening.Gathers(2, 617895));
+        assertHolds(new Setting(21002709, 3, 10000000, true, Long.MAX_VALUE, 2000000, true, true, false, false, false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {187, 355, 403, 415, 583})
+    void movesOfOneCommitStayTogetherInALargeBacklog(long seed) {
+        assertThat(Simulation.run(Routine.SWAP.write(seed), snapshots, null).violations())
+                .isEmpty();
+    }
 }

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,13 +17,8 @@ import org.junit.jupiter.api.Timeout;
 final class FreshSeeds {
     private static final long SEEDS_AT_ONCE = 500;
 
-    /// Matches the message of one known failure: a node replicates a file that a power loss has emptied. Of the
-    /// failures in [KnownFailuresTest], only this one occurs regularly with random seeds.
-    private static final Pattern KNOWN =
-            Pattern.compile("seed \\d+: (node \\d proposes damage as an edit: [^;]*sizeBytes=0\\](; | \\(\\d\\)$))+");
-
     @Test
-    void simulationFindsNoUnknownViolationsWithNewRandomSeeds() throws IOException, InterruptedException {
+    void simulationFindsNoViolationsWithNewRandomSeeds() throws IOException, InterruptedException {
         Soak.silence();
         long first = new SecureRandom().nextLong(1L << 48);
         long endNanos = System.nanoTime()
@@ -33,6 +27,6 @@ final class FreshSeeds {
         for (long seed = first; System.nanoTime() < endNanos; seed += SEEDS_AT_ONCE) {
             violations.addAll(Soak.run(seed, SEEDS_AT_ONCE, Soak::withAnyOptions));
         }
-        assertThat(violations).allMatch(KNOWN.asMatchPredicate());
+        assertThat(violations).isEmpty();
     }
 }

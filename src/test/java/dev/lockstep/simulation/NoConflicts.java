@@ -77,7 +77,7 @@ final class NoConflicts {
     /// A path may be missing briefly while a file is replaced by a directory or vice versa.
     private void requireThere(SimulatedMachine machine, RelativePath path, Inode before) {
         boolean isDirectory = before.kind == Kind.DIRECTORY;
-        if (!isThere(machine, path, isDirectory)
+        if (find(machine, path) == null
                 && (path.equals(PLUG_IN) || isThere(writer, path, isDirectory))
                 && !wasFreed(path)) {
             simulation.violation("node " + machine.number() + " has " + path + " no more, which is always there");

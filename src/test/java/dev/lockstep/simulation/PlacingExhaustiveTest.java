@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -57,12 +56,8 @@ final class PlacingExhaustiveTest {
             List.of(new UserStep.ChangeMode(A, 0600)),
             List.of(new UserStep.MakeDirectories(D), new UserStep.Rename(D, A, RenameMode.EXCHANGE)));
 
-    /// The sequences that reproduce a known failure from `docs/inside/simulation.md`, in which a name is briefly
-    /// missing. No other violation is allowed in these sequences. Remove a sequence from this set when its bug is
-    /// fixed.
-    private static final Set<Integer> KNOWN = Set.of(150, 850, 1775);
-
-    private static final Pattern ABOUT_A_NAME = Pattern.compile("node \\d has \\S+ no more, which is always there");
+    /// The sequences that swap a name with a new file or directory. `./test --all` adds them to the sample.
+    private static final Set<Integer> SWAPS_WITH_NEW = Set.of(150, 850, 1014, 1775, 1859);
 
     private final AtomicLong runs = new AtomicLong();
 
@@ -88,7 +83,8 @@ final class PlacingExhaustiveTest {
         int all = letters + letters * letters + letters * letters * letters;
         List<String> violations = IntStream.range(0, all)
                 .parallel()
-                .filter(number -> number % stride(number) == 0)
+                .filter(number ->
+                        number % stride(number) == 0 || (STRIDE < ALPHABET.size() && SWAPS_WITH_NEW.contains(number)))
                 .mapToObj(this::violationsOf)
                 .flatMap(List::stream)
                 .toList();
@@ -106,14 +102,12 @@ final class PlacingExhaustiveTest {
 
     private List<String> violationsOf(int number) {
         List<String> found = new ArrayList<>();
-        boolean isKnownSeen = false;
+
         for (int machine : new int[] {ORIGIN, OTHER}) {
             for (int operation = 1; operation <= OPERATIONS_MAX; operation++) {
                 Simulation.Ending ending = Simulation.run(script(number, machine, operation), snapshots, null);
                 runs.incrementAndGet();
-                if (KNOWN.contains(number) && ending.violations().stream().allMatch(ABOUT_A_NAME.asMatchPredicate())) {
-                    isKnownSeen |= !ending.violations().isEmpty();
-                } else if (!ending.violations().isEmpty()) {
+                if (!ending.violations().isEmpty()) {
                     found.add("sequence " + number + " " + letters(number) + ", node " + machine
                             + " killed before operation " + operation + ": " + ending.violations());
                 }
@@ -122,9 +116,7 @@ final class PlacingExhaustiveTest {
                 }
             }
         }
-        if (KNOWN.contains(number) && !isKnownSeen) {
-            found.add("sequence " + number + " fails no more: take it out of KNOWN");
-        }
+
         return found;
     }
 

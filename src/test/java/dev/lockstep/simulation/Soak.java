@@ -77,7 +77,9 @@ final class Soak {
             case "tell" -> tell(script(Long.parseLong(arguments[1])));
             case "routines" -> run(Long.parseLong(arguments[1]), Long.parseLong(arguments[2]), Routine::script);
             case "routine" -> tell(Routine.script(Long.parseLong(arguments[1])));
-            case "hashes" -> hashes(Long.parseLong(arguments[1]), Long.parseLong(arguments[2])).forEach(System.out::println);
+            case "hashes" ->
+                hashes(Long.parseLong(arguments[1]), Long.parseLong(arguments[2]))
+                        .forEach(System.out::println);
             case "shrink" -> shrink(script(Long.parseLong(arguments[1])));
             default -> {
                 List<String> found = run(Long.parseLong(arguments[0]), Long.parseLong(arguments[1]), Soak::script);
@@ -141,6 +143,9 @@ final class Soak {
             }
             case 7 -> {
                 return RewindOracle.script(seed);
+            }
+            case 8 -> {
+                return VmFaults.workAroundPowerLoss(seed);
             }
             default -> {}
         }
@@ -246,16 +251,17 @@ final class Soak {
     }
 
     /// Returns one line for each seed, with a hash of all events in its run. Each seed chooses its own options.
-static List<String> hashes(long first, long count) throws IOException {
-Path snapshots = Files.createTempDirectory("lockstep-simulation");
-List<String> hashes = new ArrayList<>();
-for (long seed = first; seed < first + count; seed++) {
-Simulation.Ending ending = Simulation.run(withAnyOptions(seed), snapshots, null);
-hashes.add(seed + " " + Long.toHexString(ending.hash()) + " " + ending.violations());
-clear(snapshots);
-}
-Files.delete(snapshots);
-return hashes; }
+    static List<String> hashes(long first, long count) throws IOException {
+        Path snapshots = Files.createTempDirectory("lockstep-simulation");
+        List<String> hashes = new ArrayList<>();
+        for (long seed = first; seed < first + count; seed++) {
+            Simulation.Ending ending = Simulation.run(withAnyOptions(seed), snapshots, null);
+            hashes.add(seed + " " + Long.toHexString(ending.hash()) + " " + ending.violations());
+            clear(snapshots);
+        }
+        Files.delete(snapshots);
+        return hashes;
+    }
 
     private static void tell(Script script) throws IOException {
         Path snapshots = Files.createTempDirectory("lockstep-simulation");

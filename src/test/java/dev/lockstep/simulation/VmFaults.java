@@ -1,6 +1,7 @@
 package dev.lockstep.simulation;
 
 import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.simulation.Script.Happening;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,6 +93,49 @@ final class VmFaults {
         mishaps.add(lossNanos, new Happening.IsFinal(1));
         mishaps.add(lossNanos, new Happening.PowerLost(1, 0));
         return mishaps.done();
+    }
+
+    /// Returns a script whose changes resemble the damage of a power loss on machine 1. That machine receives files
+    /// with equal mtimes just before the loss, or has an uncommitted copy of a file. After the reboot, an open file
+    /// prolongs the repair, and a program creates and deletes another file meanwhile.
+    static Script workAroundPowerLoss(long seed) {
+        VmFaults faults = new VmFaults(calm(seed, acts -> acts).with(List.of()), 85);
+        long lossNanos = 3 * SECOND;
+        for (int file = 2 + faults.random.nextInt(6); file > 0; file--) {
+            faults.unpack(SECOND, 2, "f" + file, file);
+        }
+        if (faults.random.nextBoolean()) {
+            faults.act(2 * SECOND, 2, new UserStep.Remove(RelativePath.of("f1")));
+            faults.add(lossNanos, new Happening.CutOff(1));
+            faults.unpack(lossNanos, 1, "f1", 1);
+            lossNanos += SETTLING;
+            faults.add(lossNanos, new Happening.IsFinal(1));
+            faults.add(lossNanos, new Happening.PowerLost(1, 0));
+            return faults.done();
+        }
+        faults.add(lossNanos, new Happening.IsFinal(2));
+        faults.add(lossNanos, new Happening.PowerLost(1, 0));
+        faults.add(lossNanos + SECOND, new Happening.Started(1));
+        faults.act(lossNanos + SECOND, 1, new UserStep.Open(99, RelativePath.of("upload"), UserStep.Opening.EXCLUSIVE));
+        faults.unpack(lossNanos + 3 * SECOND, 1, "brief", 98);
+        faults.act(
+                lossNanos + 3 * SECOND + faults.random.nextLong(SETTLING / 2),
+                1,
+                new UserStep.Remove(RelativePath.of("brief")));
+        faults.act(lossNanos + SETTLING, 1, new UserStep.Remove(RelativePath.of("upload")));
+        return faults.done();
+    }
+
+    /// Writes a file and gives it a fixed mtime, as `tar` or `cp -p` does.
+    private void unpack(long atNanos, int machine, String name, int token) {
+        act(atNanos, machine, new UserStep.Open(token, RelativePath.of(name), UserStep.Opening.EXCLUSIVE));
+        act(atNanos, machine, new UserStep.Write(token, token, 1));
+        act(atNanos, machine, new UserStep.Touch(RelativePath.of(name), HOURS));
+        act(atNanos, machine, new UserStep.Close(token));
+    }
+
+    private void act(long atNanos, int machine, UserStep step) {
+        add(atNanos, new Happening.Acts(machine, step, 0));
     }
 
     /// Returns the script of a seed with only its programs and without any faults.

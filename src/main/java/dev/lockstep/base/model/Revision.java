@@ -10,6 +10,10 @@ public record Revision(long logIndex, int position) implements Comparable<Revisi
     /// Stands for "no revision", for example as the previous revision of a new entry.
     public static final Revision NONE = new Revision(0, 0);
 
+    /// Marks a local file that is no revision of its entry, and has to be replaced or removed. Unlike a lock file with
+    /// [#NONE], such a file is never proposed again.
+    public static final Revision OUTDATED = new Revision(0, 1);
+
     public Revision {
         if (logIndex < 0 || position < 0) {
             throw new IllegalArgumentException("not a valid revision: " + logIndex + "." + position);

@@ -100,7 +100,10 @@ public final class Owners {
         // keep the bits of the old entry, and a file never has these bits.
         int changed =
                 !now.isSameInode(left) ? Attributes.DIRECTORY_BITS : isByNumber() ? bits ^ left.directoryBits() : 0;
-        return edited(now, agreed, left).withDirectoryBits((agreed.directoryBits() & ~changed) | (bits & changed));
+        // A concurrent change can give a symlink's entry an access control list, which no disk has.
+        boolean replacesSymlink = left.kind() == Kind.SYMLINK && now.kind() != Kind.SYMLINK;
+        return edited(now, replacesSymlink ? withoutLists(agreed) : agreed, left)
+                .withDirectoryBits((agreed.directoryBits() & ~changed) | (bits & changed));
     }
 
     private Attributes edited(Stamp now, Attributes agreed, Stamp left) {

@@ -136,6 +136,6 @@ public final class HistoryKeeper {
         parts.store().partialDownloads().dropOld(age);
         boolean _ = pruner.reclaimSpace(0);
         Duration rest = pruner.count() > MANY ? PRUNE_MANY_EVERY : PRUNE_EVERY;
-        pruneAtNanos = parts.clock().getAsLong() + rest.toNanos();
+        pruneAtNanos = parts.clock().getAsLong() + rest.toNanos() / (pruner.isOverLimit() ? 2 : 1);
     }
 }

@@ -141,6 +141,11 @@ final class Pruner implements AvailableSpace.Reclaimer {
         return last.use().count();
     }
 
+    /// Returns whether the history exceeds its limits, for example because some versions were too young to prune.
+    boolean isOverLimit() {
+        return !last.use().isWithin(last.bounds());
+    }
+
     long bytes() {
         return last.use().bytes();
     }

@@ -33,6 +33,10 @@ final class Shortfall {
 
     private static final int WAITING_MAX = 10_000;
 
+    /// While the queue is shorter than this, a file content that no server has is looked up [#ATTEMPTS_MAX] times,
+    /// too. A server that is recovering from a power loss or a restore may still find it.
+    private static final int SHORT_QUEUE = 256;
+
     private final NodeId self;
     private final Keepers keepers;
     private final Map<Digest, Waiting> waiting = new LinkedHashMap<>();
@@ -141,8 +145,12 @@ final class Shortfall {
                 one.holders.isEmpty() && one.attempts > (holders.unreached().isEmpty() ? 1 : ATTEMPTS_MAX);
         if (isGone && one.isCountedIfGone && holders.unreached().isEmpty()) {
             gone = gone.with(one.line);
+            one.isCountedIfGone = false;
         }
-        if (isGone || (keepers.missing(one.holders) <= 0 && !isWanted)) {
+        boolean mayReturn = one.attempts <= ATTEMPTS_MAX
+                && waiting.size() < SHORT_QUEUE
+                && keepers.servers().size() > 1;
+        if ((isGone && !mayReturn) || (keepers.missing(one.holders) <= 0 && !isWanted)) {
             settle(content);
         }
     }

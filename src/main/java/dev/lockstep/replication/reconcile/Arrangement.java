@@ -5,6 +5,7 @@ import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +28,7 @@ import java.util.Set;
 /// and then `log` to `log.1`.
 final class Arrangement {
     private final Trees trees;
+    private final Reconciler.Placement placement;
     private final List<Step> steps = new ArrayList<>();
 
     /// The steps that exchange two names. They run before all other steps, so that a new directory gets its name
@@ -40,9 +42,11 @@ final class Arrangement {
     /// The files for which a step has already been planned.
     private final Set<Inode> used = new HashSet<>();
     private final Map<Inode, Boolean> claimedDirectories = new HashMap<>();
+    private final Set<Inode> adopted = new HashSet<>();
 
-    Arrangement(Trees trees) {
+    Arrangement(Trees trees, Reconciler.Placement placement) {
         this.trees = trees;
+        this.placement = placement;
     }
 
     /// Plans to create a catalog entry in the folder, provided that the parent directory exists and the name is
@@ -60,14 +64,42 @@ final class Arrangement {
         Item occupant = target == null ? null : trees.disk().at(target);
         if (target != null && occupant == null && !trees.undecided().contains(target)) {
             steps.add(new Step.Create(entry, target));
-            return;
-        }
-
-        if (occupant != null && trees.isUntouched(occupant) && trees.isAlive(occupant) && !trees.isRotated(occupant)) {
+        } else if (occupant != null && trees.isUntouched(occupant) && isSwappedWithNewEntry(occupant)) {
+            Inode directory = occupant.diskName().directory();
+            steps.add(new Step.Create(
+                    entry,
+                    DiskName.aside(directory, entry.id(), name -> trees.disk().at(name) == null)));
+        } else if (occupant != null
+                && trees.isUntouched(occupant)
+                && trees.isAlive(occupant)
+                && !trees.isRotated(occupant)) {
             // Rename the file that occupies the name to a temporary name first. That file's final path may be
             // inside the new directory, which cannot be created until the name is free.
             setAside(occupant, occupant);
         }
+    }
+
+    /// Returns whether one commit has renamed the item, and has given its name to an entry that is not in the folder
+    /// yet. That entry is created under a temporary name and then exchanged, so that the name is never missing.
+    boolean isSwappedWithNewEntry(Item item) {
+        Entry next = trees.entryAt(item.diskName());
+        IndexRecord record =
+                next == null || !trees.isAlive(item) ? null : trees.index().record(item.inode());
+        Entry own = record == null ? null : trees.entry(record.id());
+        return next != null
+                && own != null
+                && own.changed().logIndex() == next.changed().logIndex()
+                && own.content().isDirectory() == next.content().isDirectory()
+                && trees.index().main(next.id()) == null
+                && item.diskName().equals(trees.target(next))
+                && !trees.isRotated(item)
+                && !placement.isFailing(next.id())
+                && !placement.isInOrderedDirectory(next);
+    }
+
+    /// Removes nothing below a directory that gets another entry, because that entry may have the same files.
+    void keepChildren(Item directory) {
+        adopted.add(directory.inode());
     }
 
     /// Prevents this plan from renaming the item, even to a temporary name.
@@ -182,7 +214,7 @@ final class Arrangement {
         return record != null
                 && next != null
                 && !next.diskName().equals(diskName)
-                && (occupant == null || mayTakeNameOf(next, occupant))
+                && (occupant == null || trees.isAlive(occupant) || mayTakeNameOf(next, occupant))
                 && trees.isNameAgreed(next)
                 && (!next.isRead() || next.content().equals(record.content()));
     }
@@ -217,6 +249,7 @@ final class Arrangement {
         steps.addAll(0, exchanges);
         Set<Inode> gone = new HashSet<>();
         List<Item> leaving = new ArrayList<>();
+        removed.removeIf(item -> !Collections.disjoint(adopted, trees.above(item.diskName())));
         removed.sort(Comparator.comparingInt(
                         (Item one) -> trees.above(one.diskName()).size())
                 .reversed());

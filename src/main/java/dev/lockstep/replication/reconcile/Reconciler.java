@@ -23,7 +23,6 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Plans a three-way merge of the catalog (the state that the cluster has agreed on), the folder index (the base:
@@ -62,7 +61,7 @@ public final class Reconciler {
     private final Arrangement arrangement;
     private final ProposalSteps proposals;
     private final Arrivals arrivals;
-    private final Predicate<EntryId> open;
+    private final Placement placement;
     /// The catalog entries that have been matched with a file on disk, and therefore must not be created a second
     /// time.
     private final Set<EntryId> found = new HashSet<>();
@@ -75,11 +74,11 @@ public final class Reconciler {
     /// The missing files that count as deleted although the scan is not complete, see [Scope#due].
     private final Set<Inode> due = new HashSet<>();
 
-    private Reconciler(Trees trees, Arrivals arrivals, Predicate<EntryId> open) {
+    private Reconciler(Trees trees, Arrivals arrivals, Placement placement) {
         this.trees = trees;
         this.arrivals = arrivals;
-        this.open = open;
-        arrangement = new Arrangement(trees);
+        this.placement = placement;
+        arrangement = new Arrangement(trees, placement);
         proposals = new ProposalSteps(trees);
     }
 
@@ -144,15 +143,25 @@ public final class Reconciler {
     /// The inputs of a reconciliation that describe this node's folder.
     ///
     /// @param undecided the files that have a pending proposal
-    /// @param open tells whether a program has the file of an entry open for writing
     /// @param path the absolute path of the folder
     public record Folder(
             FolderIndex index,
             Disk disk,
             ProposedFiles undecided,
             GeneratedFiles generated,
-            Predicate<EntryId> open,
+            Placement placement,
             Bytes path) {}
+
+    /// What the control loop knows about writing an entry to the folder.
+    public interface Placement {
+        /// Returns whether the entry is waiting for a program to close its file.
+        boolean isOpen(EntryId id);
+
+        /// Returns whether writing the entry has failed, and may fail indefinitely.
+        boolean isFailing(EntryId id);
+
+        boolean isInOrderedDirectory(Entry entry);
+    }
 
     /// Compares catalog, folder index and disk within `scope`, and returns the steps that bring them closer
     /// together.
@@ -165,8 +174,8 @@ public final class Reconciler {
         DirtySet dirty = scope.dirty();
         Trees trees = new Trees(
                 catalog, known, folder.index(), folder.disk(), folder.undecided(), folder.generated(), new HashMap<>());
-        Reconciler reconciler =
-                new Reconciler(trees, new Arrivals(trees, scope, folder.open(), folder.path()), folder.open());
+        Reconciler reconciler = new Reconciler(
+                trees, new Arrivals(trees, scope, folder.placement()::isOpen, folder.path()), folder.placement());
         reconciler.due.addAll(scope.due());
         scope.due().forEach(reconciler::add);
         dirty.entries().forEach(reconciler::add);
@@ -260,6 +269,13 @@ public final class Reconciler {
         IndexRecord record = trees.index().record(file);
         if (dirty.files().add(file) && record != null) {
             add(record.id());
+            Entry entry = record.content().isDirectory() ? trees.entry(record.id()) : null;
+            if (entry != null
+                    && !entry.parent().equals(EntryId.ROOT)
+                    && !record.diskName().equals(trees.target(entry))) {
+                // The same commit may have renamed the new parent, and both moves belong in one plan.
+                add(entry.parent());
+            }
             if (record.content().isDirectory()
                     && trees.undecided().isEmpty()
                     && trees.disk().item(file) == null
@@ -534,12 +550,15 @@ public final class Reconciler {
     /// 1. A user has edited or moved the file. A change wins over a deletion, so only the index record is
     ///    removed, and the file is later proposed as a new entry. If the entry was released from replication, the
     ///    file also loses only its index record, and stays in the folder as an ignored file.
-    /// 2. The catalog has a new entry with the same name and content. The file is recorded as that entry.
+    /// 2. The catalog has a new entry with the same name. The file is recorded as that entry if it has the same
+    ///    content, or as an outdated version of it if the name must not be missing in between.
     /// 3. The file is a spare, and the entry has no main file any more. The spare becomes the main file.
     /// 4. Otherwise the file has no local change that could be lost. It is moved from the folder to the history.
     private void compareSurplus(IndexRecord written, Item item) {
         IndexRecord base = Trees.resumed(written, item);
-        Entry successor = lackingAt(item);
+        Entry successor = Optional.ofNullable(trees.entryAt(item.diskName()))
+                .filter(this::isLacking)
+                .orElse(null);
         boolean isDamaged = base.revision().equals(Revision.NONE);
         boolean isChanged = !item.diskName().equals(base.diskName())
                 || !item.content().equals(base.content())
@@ -551,13 +570,29 @@ public final class Reconciler {
                 && LockFiles.isOne(item.diskName().name(), item.content());
         if (isChanged || isLostLock || trees.catalog().isReleased(written.id())) {
             records.add(new Step.Forget(item.inode()));
-        } else if (successor != null) {
+        } else if (successor != null && successor.content().equals(item.content())) {
             adopt(successor, item);
+            arrangement.keepChildren(item);
+        } else if (successor != null && isReplacedInPlace(item, successor)) {
+            found.add(successor.id());
+            rebase(item.record(successor.id(), Revision.OUTDATED, false));
         } else if (written.isSpare() && trees.index().main(written.id()) == null && found.add(written.id())) {
             rebase(base.spare(false));
         } else {
             arrangement.remove(item);
         }
+    }
+
+    /// Returns whether a deleted file stays until its successor can replace it. That applies in an ordered directory,
+    /// and if a rename gave the successor its path. Other files go at once, because they may be outdated markers.
+    private boolean isReplacedInPlace(Item deleted, Entry successor) {
+        boolean isRenamed = false;
+        for (Entry at = successor; at != null && !at.id().equals(EntryId.ROOT); at = trees.entry(at.parent())) {
+            isRenamed |= at.changed().compareTo(successor.revision()) > 0;
+        }
+        return !deleted.content().isDirectory()
+                && !successor.content().isDirectory()
+                && (isRenamed || placement.isInOrderedDirectory(successor));
     }
 
     /// Merges the path of a file that exists in the catalog, in the folder index and on disk. Returns the new
@@ -581,7 +616,7 @@ public final class Reconciler {
                 && trees.disk().isComplete()
                 && trees.isUntouched(item)
                 && !isMoveAwaited(base, item, entry)) {
-            if (wouldDiscardChanges(item, target)) {
+            if (wouldDiscardChanges(item, target) || arrangement.isSwappedWithNewEntry(item)) {
                 arrangement.keep(item);
             } else {
                 arrangement.move(item, target);
@@ -618,7 +653,7 @@ public final class Reconciler {
         // If the file's directory is being merged into another directory, `next` can be the same entry as
         // `entry`.
         boolean isNameAwaited = next != null && !next.id().equals(entry.id()) && arrivals.isAwaited(next);
-        return (!base.content().equals(entry.content()) && !open.test(entry.id()))
+        return (!base.content().equals(entry.content()) && !placement.isOpen(entry.id()))
                 || isNameAwaited
                 || awaitedCommits.contains(entry.changed().logIndex());
     }

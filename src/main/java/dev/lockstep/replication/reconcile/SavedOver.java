@@ -76,11 +76,13 @@ record SavedOver(Trees trees) {
     /// Returns whether the indexed file has made way for a new version. Either the file is missing, or an editor
     /// has renamed it to a backup name. In the second case, the new version takes over the catalog entry, and the
     /// backup is replicated as a new file.
+    /// A file to which this node has appended while it was open keeps its entry, see [ProposalSteps#edit].
     private boolean isFileGone(IndexRecord record) {
         Item item = trees.disk().item(record.inode());
         return item == null
                 || (!item.content().isDirectory()
                         && !item.diskName().equals(record.diskName())
+                        && !record.writer().isOvertaken()
                         && !Rotation.is(
                                 record.diskName().name(), item.diskName().name())
                         && trees.index().at(item.diskName()) == null

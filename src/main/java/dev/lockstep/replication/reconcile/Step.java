@@ -47,7 +47,11 @@ public sealed interface Step {
     }
 
     /// Creates a file, symlink or directory under a free name.
-    record Create(Entry entry, DiskName to) implements Step {}
+    record Create(Entry entry, DiskName to) implements Step {
+        public boolean hasTemporaryName() {
+            return !to.name().equals(entry.name());
+        }
+    }
 
     /// Replaces a file with another revision, or appends to the file. A replacement, like a [Remove], waits while
     /// a program has the file open for writing.

@@ -265,7 +265,7 @@ public final class FolderReplica implements AutoCloseable {
         Hints hints = new Hints();
         SmallContents small = new SmallContents(disk.root());
         StampProof proof = new StampProof(clockTickNanos(stores.staged()), scheduling.wallClock());
-        FolderScanner scanner = new FolderScanner(disk, small, proof, this::compare);
+        FolderScanner scanner = new FolderScanner(disk, small, proof);
         CloseOrder closed = new CloseOrder(disk, clock, new EventDrains(hints, watching.drain(), loop));
         LargeReads largeReads = new LargeReads(scanner, background, clock, this::chunking);
         Scans.Events events = new Scans.Events(hints, this::afterEvents, watching.listed(), times.read::ended);

@@ -131,7 +131,7 @@ final class Planning implements TurnTaker {
         backlog.prepare(!proposals.isFull());
         ProposalGate.Preselection selected = gate.select();
         Reconciler.Folder here = new Reconciler.Folder(
-                index, observation, proposals.files(), rules.generated(), steps::isOpen, targets.folder());
+                index, observation, proposals.files(), rules.generated(), steps, targets.folder());
         return Reconciler.plan(
                 view, backlog.takeCommitted(), here, backlog.next(selected.held(), selected.due(), steps::isPaused));
     }

@@ -339,6 +339,9 @@ public final class Scans {
     /// them. This includes files that are still being written.
     public void allNow(Subtree subtree) {
         events.hints().take(Integer.MAX_VALUE).forEach(this::take);
+        scanner.openFiles().paths().stream()
+                .filter(path -> subtree.contains(path) && !isPending(path))
+                .forEach(this::now);
         awaited.add(subtree, lastSequence, this::oldestSequence);
         dirty.allNow(subtree, clock.getAsLong());
     }
@@ -586,6 +589,10 @@ public final class Scans {
         renames.compared(path);
         LargeReads.Finished large = largeReads.take(path);
         ScanResult result = scanner.compare(path, cause);
+        scanner.takeOtherLinks(other -> {
+            order.hurry(other);
+            dirty.now(other, sequence, nowNanos, Use.NONE);
+        });
         Item item = result instanceof ScanResult.Unreadable ? null : scanner.observed(path);
         order.compared(new Walk.Visit(path, sequence, cause), item, lastSequence);
         changing().compared(path, item, result, () -> ++lastSequence, nowNanos);

@@ -7,6 +7,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.NodeId;
@@ -184,6 +185,23 @@ final class ReconcilerTest {
 
     // --- the node ---
 
+    private record Unobstructed() implements Reconciler.Placement {
+        @Override
+        public boolean isOpen(EntryId id) {
+            return false;
+        }
+
+        @Override
+        public boolean isFailing(EntryId id) {
+            return false;
+        }
+
+        @Override
+        public boolean isInOrderedDirectory(Entry entry) {
+            return false;
+        }
+    }
+
     /// Computes and runs one reconciliation plan, and returns whether the plan had any steps.
     private boolean plan() {
         DirtySet part = new DirtySet(new TreeSet<>(dirty.entries()), new TreeSet<>(dirty.files()));
@@ -192,7 +210,7 @@ final class ReconcilerTest {
                 observation,
                 new ProposedFiles(),
                 new GeneratedFiles(Bytes.EMPTY),
-                _ -> false,
+                new Unobstructed(),
                 Bytes.utf8("/srv/shared"));
         Reconciler.Scope scope = new Reconciler.Scope(part, Set.of(), Set.of(), dirty.entries(), false, false);
         Reconciler.Plan plan = catalog.read(view -> Reconciler.plan(view, new HashMap<>(), folder, scope));

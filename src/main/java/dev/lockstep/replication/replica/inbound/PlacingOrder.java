@@ -200,7 +200,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
 
         private static boolean hasOrderEverywhere(Step step, PendingChange<Lacking> change) {
             return switch (step) {
-                case Step.Create _ -> change.kind() != ChangeKind.NEW_DIRECTORY;
+                case Step.Create create -> change.kind() != ChangeKind.NEW_DIRECTORY && !create.hasTemporaryName();
                 case Step.Replace _, Step.Remove _ -> true;
                 case Step.Move _, Step.Exchange _ -> change.kind() != ChangeKind.OTHER;
                 default -> false;

@@ -238,9 +238,12 @@ final class RemoteChanges {
         // because their log position would sort the directory after its files.
         Revision last = entry != null && kind == ChangeKind.NEW_DIRECTORY ? entry.revision() : range.last();
         Optional<NodeId> origin = since == null ? Optional.empty() : since.node();
+        // A file that stands in for a deleted predecessor has been outdated since an unknown position.
+        boolean isOutdated =
+                lacking.record() != null && lacking.record().revision().equals(Revision.OUTDATED);
         return new Span(
                 origin,
-                Completion.inLog(range.first()).min(Completion.inLog(last)),
+                Completion.inLog(isOutdated ? Revision.NONE : range.first()).min(Completion.inLog(last)),
                 Completion.inLog(last),
                 since == null ? conditions.sinceNanos(id) : since.nanos(),
                 conditions.isComparing()

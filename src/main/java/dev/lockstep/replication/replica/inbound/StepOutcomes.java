@@ -80,11 +80,12 @@ public final class StepOutcomes {
                 done++;
                 retries.forget(key);
                 placed(step);
-                if (step instanceof Step.Create(Entry entry, var _)
-                        && !entry.content().isDirectory()) {
+                if (step instanceof Step.Create create
+                        && !create.entry().content().isDirectory()
+                        && !create.hasTemporaryName()) {
                     // Nothing else depends on a new file or symlink, so reconciliation does not have to run
                     // again.
-                    dirty.entries().remove(entry.id());
+                    dirty.entries().remove(create.entry().id());
                     return false;
                 }
                 if (step instanceof Step.Remove(Item item) && !item.content().isDirectory()) {

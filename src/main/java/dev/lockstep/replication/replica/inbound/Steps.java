@@ -18,6 +18,7 @@ import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Reconciler;
 import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
 import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.replica.core.AgreedPaths;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.RetryKey;
@@ -33,7 +34,7 @@ import java.util.function.Predicate;
 
 /// Runs the steps of a reconciliation plan that change the folder or the folder index. Also requests a new plan
 /// when failed steps are due for a retry. Only the control loop uses this class.
-public final class Steps implements TurnTaker {
+public final class Steps implements TurnTaker, Reconciler.Placement {
     /// One plan writes at most this fraction of the entries that the backlog keeps in memory.
     private static final int PLANS_PER_WINDOW = 6;
     /// On a slow disk or a busy machine, a plan also stops writing after this time.
@@ -44,6 +45,7 @@ public final class Steps implements TurnTaker {
     private final FolderIndex index;
     private final Observation observation;
     private final Backlog backlog;
+    private final AgreedPaths agreed;
     private final Materializer materializer;
     private final PlacingOrder order;
     private final StepRetries retries;
@@ -74,6 +76,7 @@ public final class Steps implements TurnTaker {
         this.index = trees.index();
         this.observation = trees.observation();
         this.backlog = trees.backlog();
+        this.agreed = trees.agreed();
         this.materializer = materializer;
         this.order = order;
         this.retries = retries;
@@ -396,7 +399,17 @@ public final class Steps implements TurnTaker {
         return retries.mayTry(key) && !needed.holdForContent(step, key);
     }
 
-    /// Returns whether the entry is waiting for a program to close its file.
+    @Override
+    public boolean isFailing(EntryId id) {
+        return retries.isHopeless(RetryKey.of(id));
+    }
+
+    @Override
+    public boolean isInOrderedDirectory(Entry entry) {
+        return agreed.of(entry).flatMap(agreed::orderedAbove).isPresent();
+    }
+
+    @Override
     public boolean isOpen(EntryId id) {
         return retries.isExplained(RetryKey.of(id), PlacementProblems.OPEN);
     }

@@ -22,6 +22,21 @@ record EarlyNames(FolderIndex index, Observation observation, CloseOrder order, 
                         || (!isOrdered && isSuccessorIncomplete(record)));
     }
 
+    /// Returns whether a directory above the item was renamed to a free name, and the rename is waiting for the scan.
+    /// If the item were proposed now, it would appear under the old name on the other nodes.
+    boolean isBelowUnproposedRename(Item item) {
+        Item at = observation.isComplete() || observation.areNamesDue()
+                ? null
+                : observation.item(item.diskName().directory());
+        for (; at != null; at = observation.item(at.diskName().directory())) {
+            IndexRecord record = observation.isDiffering(at.inode()) ? index.record(at.inode()) : null;
+            if (record != null && !record.diskName().equals(at.diskName()) && index.at(at.diskName()) == null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// Returns whether other changes are waiting for the deletion of a missing file, because they need its name or
     /// follow it in an ordered directory. A file that a new one of the same kind has replaced is not deleted at
     /// all.

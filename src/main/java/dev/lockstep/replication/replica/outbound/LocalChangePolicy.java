@@ -50,10 +50,6 @@ public final class LocalChangePolicy implements TurnTaker {
     /// Reverted new files get temporary entry ids above this value. No catalog uses such ids.
     private static final long NO_ENTRY = 1L << 62;
 
-    /// The revision of a reverted new file. [Revision#NONE] cannot be used, because a lock file with that
-    /// revision would be proposed again.
-    private static final Revision NEVER_COMMITTED = new Revision(0, 1);
-
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(LocalChangePolicy.class);
 
@@ -269,7 +265,7 @@ public final class LocalChangePolicy implements TurnTaker {
         return put.entry()
                 .or(() -> Optional.ofNullable(namesake(proposed)).map(Entry::id))
                 .map(entry -> new Outcome.Accepted(entry, Revision.NONE))
-                .orElseGet(() -> new Outcome.Accepted(unusedId(), NEVER_COMMITTED));
+                .orElseGet(() -> new Outcome.Accepted(unusedId(), Revision.OUTDATED));
     }
 
     private EntryId unusedId() {

@@ -114,6 +114,7 @@ public final class LocalChanges {
         private final Map<Inode, ClosedFile> closed = new LinkedHashMap<>();
         private final Map<Inode, Optional<RelativePath>> directories = new HashMap<>();
         private final Map<Inode, Boolean> retaken = new HashMap<>();
+        private final Map<Inode, Boolean> renamed = new HashMap<>();
         private final SequencedMap<Inode, PendingChange<Inode>> changes = new LinkedHashMap<>();
         private final Map<Inode, Long> inProgress = new HashMap<>();
         private final Set<Inode> withoutContent = new HashSet<>();
@@ -250,7 +251,12 @@ public final class LocalChanges {
                     new PendingChange<>(item.inode(), kind, place, span(timing, kind, pace), pace, Optional.empty());
             Optional<HoldReason> reason = ofContent(change, item, record);
             reason = reason.isPresent() ? reason : ofPosition(change, timing);
-            if (reason.isEmpty() && record != null && early.isRenameIncomplete(item, record, ordered.isPresent())) {
+            if (reason.isEmpty()
+                    && (record == null
+                            ? !OrderRules.isOverdue(change, nowNanos)
+                                    && renamed.computeIfAbsent(
+                                            item.diskName().directory(), _ -> early.isBelowUnproposedRename(item))
+                            : early.isRenameIncomplete(item, record, ordered.isPresent()))) {
                 reason = Optional.of(HoldReason.UNSCANNED);
             }
             return reason.isPresent() ? change.heldBy(reason.get()) : change;

@@ -7,6 +7,7 @@ import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.naming.LockFiles;
 import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
@@ -233,9 +234,16 @@ public final class AfterPowerLoss {
         Item item = file.item();
         return waiting.hasName(item)
                 && waiting.hasContent(item)
-                && revisions(EntryId.ROOT, file.path(), item.stamp()).stream()
-                        .noneMatch(one -> one.revision().logIndex() > loss.syncedIndex()
-                                && one.by().node().equals(self));
+                && revisions(EntryId.ROOT, file.path(), item.stamp()).stream().noneMatch(one -> isCommitOf(item, one));
+    }
+
+    /// Returns whether the revision may be the commit of a change that was still waiting at the last checkpoint.
+    private boolean isCommitOf(Item item, HistoryRecord revision) {
+        return revision.revision().logIndex() > loss.syncedIndex()
+                && (revision.by().node().equals(self)
+                        || revision.state()
+                                .filter(state -> state.content().equals(item.content()))
+                                .isPresent());
     }
 
     /// Returns whether the power loss has undone a rename that this node made to follow a commit. The file is
@@ -263,12 +271,9 @@ public final class AfterPowerLoss {
     /// durable. Restoring the catalog's version would discard those writes. A file that is empty or matches a
     /// revision is still treated as damaged.
     private boolean isEdit(Item item, IndexRecord base, Optional<HistoryRecord> revision) {
-        boolean isCommitted = revision.filter(one -> one.revision().logIndex() > loss.syncedIndex())
-                .filter(one -> one.by().node().equals(self)
-                        || one.state().orElseThrow().content().equals(item.content()))
-                .isPresent();
+
         return waiting.hasContent(item)
-                ? !isCommitted
+                ? revision.filter(one -> isCommitOf(item, one)).isEmpty()
                 : revision.isEmpty() && item.stamp().sizeBytes() > 0 && waiting.hasRewritten(item, base);
     }
 
@@ -390,18 +395,23 @@ public final class AfterPowerLoss {
             return true;
         }
         RelativePath path = item.stamp().ctimeNanos() < loss.sinceNanos() ? locations.path(item.diskName()) : null;
-        if (path == null || item.content().isDirectory()) {
-            // The power loss may have undone the removal or the move of an old directory, see [LostDirectories].
-            // That is possible if the directory has no index record, or if its entry has changed since the last
-            // checkpoint.
-            return path != null && (record == null || isChangedSince(record));
+        IndexRecord known = record == null ? index.at(item.diskName()) : record;
+        if (path == null
+                || (record == null && known != null && isInDoubt(known.stamp().birthNanos()))) {
+            // An old file has the name of a file that was created just before the power loss.
+            return path != null;
+        }
+        if (item.content().isDirectory()) {
+            // The power loss may have undone the removal or the move of a directory, see [LostDirectories].
+            return known == null || !known.content().isDirectory() || isChangedSince(known);
         }
         return revisions(record == null ? EntryId.ROOT : record.id(), path, item.stamp()).stream()
-                .filter(one -> one.superseded()
-                                .map(HistoryRecord.Superseded::by)
-                                .orElse(one.revision())
-                                .logIndex()
-                        > loss.syncedIndex())
+                .filter(one -> (record == null && one.isCurrent())
+                        || one.superseded()
+                                        .map(HistoryRecord.Superseded::by)
+                                        .orElse(one.revision())
+                                        .logIndex()
+                                > loss.syncedIndex())
                 .flatMap(one -> one.state().stream())
                 .anyMatch(
                         state -> state.attributes().mtimeNanos() == item.stamp().mtimeNanos());
@@ -530,9 +540,14 @@ public final class AfterPowerLoss {
                     .map(HistoryRecord::entry)
                     .orElseGet(() -> Objects.requireNonNull(base).id());
             IndexRecord main = index.main(id);
-            index.put(item.record(id, Revision.NONE, main != null && observation.item(main.inode()) != null));
+            index.put(outdated(item, id, main != null && observation.item(main.inode()) != null));
             observation.refresh(item.inode());
         }
+    }
+
+    private static IndexRecord outdated(Item item, EntryId id, boolean isSpare) {
+        boolean isLock = LockFiles.isOne(item.diskName().name(), item.content());
+        return item.record(id, isLock ? Revision.OUTDATED : Revision.NONE, isSpare);
     }
 
     /// Returns the corrected index record of a file. Reconciliation proposes every difference between the index
@@ -551,7 +566,7 @@ public final class AfterPowerLoss {
     /// The name is decided separately. After a program's rename, the record keeps the old name, so the rename is
     /// proposed. Otherwise the record gets the name on disk, so the file is moved to its name in the catalog.
     private IndexRecord repaired(Item item, IndexRecord record, Diagnosis diagnosis) {
-        IndexRecord old = item.record(record.id(), Revision.NONE, record.isSpare());
+        IndexRecord old = outdated(item, record.id(), record.isSpare());
         boolean isOwn = diagnosis.isNamedByProgram() || waiting.hasAttributes(item);
         IndexRecord base = switch (diagnosis.fate()) {
             case EDIT -> record;

@@ -187,7 +187,8 @@ public final class SyncPoints implements TurnTaker {
     }
 
     private Map<Long, Long> writeAge() {
-        return backlog.isComplete() && index.writes() > syncedWrites
+        // An erasure changes only the history, and then requests a checkpoint.
+        return backlog.isComplete() && (index.writes() > syncedWrites || !requests.isEmpty())
                 ? notes.age.write(backlog.handledIndex(), notes.placedIndex)
                 : Map.of();
     }
@@ -211,7 +212,8 @@ public final class SyncPoints implements TurnTaker {
             }
         }
         released.addAll(contents.staged().takeCopied());
-        Point point = new Point(Math.max(syncedIndex, logIndex), index.writes(), toStage, others, new LinkedHashSet<>(released));
+        Point point = new Point(
+                Math.max(syncedIndex, logIndex), index.writes(), toStage, others, new LinkedHashSet<>(released));
         released.clear();
         long placedIndex = backlog.placedIndex();
         Map<Long, Long> generations = writeAge();

@@ -26,11 +26,14 @@ import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -73,7 +76,7 @@ public final class FolderScanner {
     private final OpenFiles open;
     private final PathProbe probe;
     private final ProposedFiles undecided;
-    private final Consumer<RelativePath> related;
+    private final List<RelativePath> otherLinks = new ArrayList<>();
 
     private final Map<RelativePath, StableRead> readFiles = new HashMap<>();
     /// The recent states of files with many hard links whose other names have been checked.
@@ -82,9 +85,7 @@ public final class FolderScanner {
     private final Map<RelativePath, Inode> directories = new HashMap<>();
 
     /// @param contents receives the bytes of small changed files
-    /// @param related is called with the paths of the other hard links of a changed file
-    public FolderScanner(
-            ObservedFolder folder, SmallContents contents, StampProof proof, Consumer<RelativePath> related) {
+    public FolderScanner(ObservedFolder folder, SmallContents contents, StampProof proof) {
         this.root = folder.root();
         this.disks = root.disks();
         this.index = folder.index();
@@ -96,7 +97,7 @@ public final class FolderScanner {
         this.proof = proof;
         this.open = new OpenFiles(root);
         this.undecided = folder.undecided();
-        this.related = related;
+
         this.probe = new PathProbe(folder, this);
     }
 
@@ -233,7 +234,7 @@ public final class FolderScanner {
     }
 
     private @Nullable Inode enter(RelativePath path, DiskName diskName) throws IOException {
-        Stamp stamp = stat(path, diskName);
+        Stamp stamp = stat(path, diskName, index.at(diskName));
         if (stamp == null || stamp.kind() != Kind.DIRECTORY || isLeftOut(path, diskName, stamp)) {
             return null;
         }
@@ -250,8 +251,8 @@ public final class FolderScanner {
     ///
     /// @throws FolderException also if the path is the mount point of a disk that is not mounted, so that the
     ///     files of that disk are not treated as deleted
-    private @Nullable Stamp stat(RelativePath path, DiskName diskName) throws IOException {
-        IndexRecord recorded = index.at(diskName);
+    private @Nullable Stamp stat(RelativePath path, DiskName diskName, @Nullable IndexRecord recorded)
+            throws IOException {
         Item now = recorded == null ? null : observation.item(recorded.inode());
         boolean isMoved = now != null && !now.diskName().equals(diskName);
         return recorded == null || isMoved || !recorded.content().isDirectory()
@@ -265,7 +266,17 @@ public final class FolderScanner {
     }
 
     private ScanResult compare(RelativePath path, DiskName diskName, Cause cause) throws IOException {
-        Stamp stamp = stat(path, diskName);
+        IndexRecord recorded = index.at(diskName);
+        Stamp stamp = stat(path, diskName, recorded);
+        if (recorded != null
+                && recorded.inode().name() != 0
+                && recorded.stamp().links() <= FEW_LINKS
+                && (stamp == null || !stamp.isSameInode(recorded.stamp()))) {
+            index.names(recorded.inode()).stream()
+                    .map(index::path)
+                    .filter(Objects::nonNull)
+                    .forEach(open::lostLink);
+        }
         if (stamp == null || stamp.kind() == Kind.SPECIAL || isLeftOut(path, diskName, stamp)) {
             Item before = observation.at(diskName);
             if (before != null) {
@@ -509,9 +520,15 @@ public final class FolderScanner {
             Item item = other.inode().equals(inode) ? null : observation.item(other.inode());
             RelativePath path = item == null || item.stamp().isUnchangedSince(stamp) ? null : index.path(other);
             if (path != null) {
-                related.accept(path);
+                otherLinks.add(path);
             }
         }
+    }
+
+    /// Reports the other hard links of the files that were found changed since the last call.
+    public void takeOtherLinks(Consumer<RelativePath> each) {
+        otherLinks.forEach(each);
+        otherLinks.clear();
     }
 
     private void seeUnread(Inode inode, DiskName diskName, Stamp stamp) {

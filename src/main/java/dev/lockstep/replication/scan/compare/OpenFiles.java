@@ -8,7 +8,9 @@ import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.replication.watch.Hint;
+import java.io.IOException;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.SequencedSet;
 
 /// Determines whether a program has a file open for writing. Inotify events identify the candidates. Only the
@@ -57,6 +59,22 @@ public final class OpenFiles {
         if (paths.size() > PATHS_MAX) {
             paths.removeFirst();
         }
+    }
+
+    /// Checks a file of which another hard link was removed. Writes through that link cause no event for this path.
+    void lostLink(RelativePath path) {
+        try (FileHandle file = root.openRead(path)) {
+            if (file.hasOpenWriters()) {
+                add(written, path);
+            }
+        } catch (IOException gone) {
+            // This is the link that was removed.
+        }
+    }
+
+    /// Returns the files that programs may have open for writing.
+    public List<RelativePath> paths() {
+        return List.copyOf(written);
     }
 
     /// Returns whether the path was freed by a log rotation. A new file at such a path is a log file, which will
