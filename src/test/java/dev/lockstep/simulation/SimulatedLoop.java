@@ -1,5 +1,6 @@
 package dev.lockstep.simulation;
 
+import dev.lockstep.replication.replica.ReplicaInvariants;
 import dev.lockstep.replication.replica.core.ControlLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -83,7 +84,11 @@ final class SimulatedLoop implements ControlLoop {
         for (int i = 0; i < TASKS_AT_ONCE && !tasks.isEmpty(); i++) {
             tasks.removeFirst().run();
         }
-        long restNanos = tasks.isEmpty() ? Math.min(REST_NANOS_MAX, work.getAsLong()) : 0;
+        long restNanos = 0;
+        if (tasks.isEmpty()) {
+            restNanos = Math.min(REST_NANOS_MAX, work.getAsLong());
+            ReplicaInvariants.check(process.replica());
+        }
         planAt(time.nowNanos() + Math.max(REST_NANOS_MIN, restNanos));
     }
 

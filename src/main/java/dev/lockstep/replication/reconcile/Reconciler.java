@@ -82,9 +82,8 @@ public final class Reconciler {
         proposals = new ProposalSteps(trees);
     }
 
-    /// The entries and files that may differ between catalog, folder index and disk. Events, commits and scans
-    /// add to this set, and a reconciliation plan removes the elements on which all three agree. The reconciler
-    /// keeps no other state between two plans.
+    /// The entries and files that may differ between catalog, folder index and disk. The reconciler keeps no
+    /// state between two plans.
     ///
     /// @param entries the entries that a commit has changed
     /// @param files the files that have appeared, changed or disappeared on disk
@@ -305,33 +304,22 @@ public final class Reconciler {
         for (Inode file : dirty.files()) {
             IndexRecord record = trees.index().record(file);
             boolean isAny = trees.disk().item(file) != null || trees.undecided().contains(file);
-            if (record == null ? isAny : !isSettled(record)) {
+            if (record == null ? isAny : !isUpToDate(record)) {
                 left.files().add(file);
             }
         }
         for (EntryId id : dirty.entries()) {
             IndexRecord main = trees.index().main(id);
-            if (main == null ? trees.entry(id) != null : !isSettled(main)) {
+            if (main == null ? trees.entry(id) != null : !isUpToDate(main)) {
                 left.entries().add(id);
             }
         }
         return left;
     }
 
-    /// Returns whether the file is equal in the catalog, in the folder index and on disk, and has no pending
-    /// proposal.
-    private boolean isSettled(IndexRecord record) {
-        Item item = trees.disk().item(record.inode());
+    private boolean isUpToDate(IndexRecord record) {
         Entry entry = trees.entry(record.id());
-        return item != null
-                && entry != null
-                && !trees.undecided().contains(record.inode())
-                && item.isAs(record)
-                && record.revision().equals(entry.revision())
-                && !record.isSpare()
-                && item.diskName().equals(trees.target(entry))
-                && item.content().equals(entry.content())
-                && item.attributes().equals(entry.attributes());
+        return entry != null && UpToDate.isOnDisk(record, entry, trees.index(), trees.disk(), trees.undecided());
     }
 
     // --- files without an index record ---

@@ -18,13 +18,13 @@ import dev.lockstep.replication.materialize.DisplacedFiles;
 import dev.lockstep.replication.materialize.DoubtfulFiles;
 import dev.lockstep.replication.materialize.Materializer;
 import dev.lockstep.replication.propose.Proposer;
-import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
 import dev.lockstep.replication.replica.core.AgreedPaths;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.ClusterLink;
 import dev.lockstep.replication.replica.core.ControlLoop;
 import dev.lockstep.replication.replica.core.FolderStores;
 import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.OutgoingChanges;
 import dev.lockstep.replication.replica.core.StageTimes;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.replica.core.TurnTaker;
@@ -66,6 +66,7 @@ import dev.lockstep.replication.scan.compare.LargeReads;
 import dev.lockstep.replication.scan.compare.SmallContents;
 import dev.lockstep.replication.scan.compare.StampProof;
 import dev.lockstep.replication.scan.observed.DeletionGuard;
+import dev.lockstep.replication.scan.observed.FolderRules;
 import dev.lockstep.replication.scan.observed.HeapBounds;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
 import dev.lockstep.replication.scan.observed.Subtree;
@@ -187,18 +188,26 @@ public final class FolderReplica implements AutoCloseable {
         this.loop = times.longestTask().measured(scheduling.loops(), this::takeTurn, scheduling.failed());
         this.background = new Background(scheduling.workers(), loop);
 
-        DirtySet dirty = new DirtySet();
         Owners owners = new Owners(clock, stores.catalog()::hasOwnerNumbers, stores.catalog()::extendedAttributes);
         HeapBounds bounds =
                 new HeapBounds(stores.index().workspace(), thresholds.windowMax(), thresholds.changesBytesMax());
-        ObservedFolder disk = ObservedFolder.of(stores.root(), stores.index(), owners, dirty, bounds);
+        OutgoingChanges outgoing = new OutgoingChanges(stores.index(), bounds);
+        DeletionGuard guard = new DeletionGuard(stores.root(), stores.index());
+        ObservedFolder disk = new ObservedFolder(
+                stores.root(),
+                stores.index(),
+                outgoing.observation(),
+                owners,
+                new FolderRules(stores.root()),
+                guard,
+                outgoing);
         Detection detection = detection(disk);
         this.scans = detection.scans();
-        Backlog backlog = new Backlog(stores.catalog(), stores.index(), disk.observation(), dirty, clock);
+        Backlog backlog = new Backlog(stores.catalog(), stores.index(), outgoing, clock);
         this.trees = new FolderTrees(stores.catalog(), new AgreedPaths(stores, disk.rules()), disk, backlog);
 
-        StepRetries retries = new StepRetries(clock);
-        this.upkeep = upkeep(detection.proof(), dirty, thresholds.rescanEvery());
+        StepRetries retries = new StepRetries(backlog.incoming(), clock);
+        this.upkeep = upkeep(detection.proof(), thresholds.rescanEvery());
         this.proposing = proposing(detection, retries);
         this.placing = placing(detection.scanner(), retries, thresholds.wholeTreeFilesMin());
 
@@ -207,12 +216,12 @@ public final class FolderReplica implements AutoCloseable {
         this.window = new BacklogWindow(trees, steps, problems, upkeep.rescans()::isFirstScanDone);
         OpenProposals proposals = proposing.proposals();
         ProposalGate gate = proposing.gate();
-        SubtreeFiles subtrees = new SubtreeFiles(
-                stores.catalog(), stores.index(), disk.observation(), trees.locations(), disk.undecided(), backlog);
+        SubtreeFiles subtrees =
+                new SubtreeFiles(stores.catalog(), stores.index(), disk.observation(), trees.locations(), backlog);
         this.scanning = new Scanning(detection.hints(), trees, scans, proposals, gate, first, upkeep.recovery());
-        this.barriers = new LocalBarriers(scans, subtrees, proposals, disk.guard(), steps, problems);
+        this.barriers = new LocalBarriers(scans, subtrees, guard, steps, problems);
         this.repairs = new Repairs(trees, scans, upkeep.rescans(), proposing.older(), background);
-        this.paths = new PathStates(trees, scans, gate, steps.order(), problems);
+        this.paths = new PathStates(trees, scans, problems);
         this.turn = turnOrder();
     }
 
@@ -278,7 +287,7 @@ public final class FolderReplica implements AutoCloseable {
                 new Scans(disk, closed, scanner, largeReads, events, background, clock));
     }
 
-    private Upkeep upkeep(StampProof proof, DirtySet dirty, Duration rescanEvery) {
+    private Upkeep upkeep(StampProof proof, Duration rescanEvery) {
         LongSupplier clock = scheduling.clock();
         DisplacedFiles takenOut =
                 new DisplacedFiles(stores.root(), stores.staged(), stores.contents(), scheduling.workers());
@@ -293,7 +302,7 @@ public final class FolderReplica implements AutoCloseable {
                 proof,
                 scans,
                 background,
-                dirty);
+                trees.backlog());
         return new Upkeep(
                 doubtful,
                 recovery,
@@ -325,7 +334,7 @@ public final class FolderReplica implements AutoCloseable {
                 proposals,
                 older,
                 new ProposalGate(trees, times, changes, checks, proposals, first, older),
-                new CommitIntake(cluster.node(), trees, stores.contents(), proposals, retries, loop, clock));
+                new CommitIntake(cluster.node(), trees, stores.contents(), proposals, retries, loop));
     }
 
     private OpenProposals openProposals(SmallContents small, LocalChangePolicy localChanges) {
@@ -363,8 +372,7 @@ public final class FolderReplica implements AutoCloseable {
                 new Materializer.IgnoredContents(scanner::holdsOnlyIgnored, scanner::leaveBehind));
         PlacingOrder order = new PlacingOrder(trees, cluster.peers(), retries, scheduling.clock());
         Steps.Shortcuts shortcuts = new Steps.Shortcuts(watching.watchEmpty(), wholeTreeFilesMin);
-        NeededContents needed =
-                new NeededContents(trees, stores.contents(), cluster.peers(), retries, order, background);
+        NeededContents needed = new NeededContents(trees, stores.contents(), cluster.peers(), retries, background);
         StepOutcomes outcomes = new StepOutcomes(trees, scans, stores.contents(), times, retries, needed);
         return new Placing(
                 new Steps(trees, materializer, order, retries, needed, outcomes, shortcuts),
@@ -418,6 +426,15 @@ public final class FolderReplica implements AutoCloseable {
         }
     }
 
+    /// Returns the parts that have begun to take turns, so that the simulator can check their invariants.
+    List<TurnTaker> parts() {
+        return first.hasBegun() ? turn : List.of();
+    }
+
+    PathStates paths() {
+        return paths;
+    }
+
     private void begin(long nowNanos) {
         proposing.proposals().resume(stores.index().proposals(cluster.node()));
         upkeep.recovery().begin(nowNanos);
@@ -466,7 +483,7 @@ public final class FolderReplica implements AutoCloseable {
     public void caughtUp() {
         loop.execute(() -> {
             first.endWait(scheduling.clock().getAsLong());
-            trees.backlog().planIf(true);
+            trees.backlog().requestPlan();
         });
     }
 
@@ -588,7 +605,8 @@ public final class FolderReplica implements AutoCloseable {
     /// Returns the paths with uncommitted changes that [#barrier(RelativePath, boolean)] would currently wait for
     /// or skip.
     public CompletableFuture<AwaitedPaths> uncommitted(RelativePath top) {
-        return ask(answer -> answer.complete(barriers.uncommitted(new Subtree(top))));
+        return ask(answer -> answer.complete(barriers.uncommitted(
+                new Subtree(top), proposing.proposals().copies().lackingFreeSpace(Integer.MAX_VALUE))));
     }
 
     /// Returns the changes that [#barrier(RelativePath, boolean)] would skip: unreadable directories, files that
@@ -658,7 +676,10 @@ public final class FolderReplica implements AutoCloseable {
         return new ReplicaStatus(
                 backlog.handledIndex(),
                 backlog.placedIndex(),
-                scanning.hints().size() + proposals.pending() + scans.size() + backlog.toPropose(),
+                scanning.hints().size()
+                        + proposals.pending()
+                        + scans.size()
+                        + backlog.outgoing().toPropose(),
                 scans.some(PENDING_SHOWN),
                 paths.held(PENDING_SHOWN),
                 scans.isFindingMore(),

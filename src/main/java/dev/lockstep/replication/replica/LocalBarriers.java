@@ -9,7 +9,6 @@ import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.inbound.PlacementProblems;
 import dev.lockstep.replication.replica.inbound.Steps;
-import dev.lockstep.replication.replica.outbound.OpenProposals;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.observed.DeletionGuard;
 import dev.lockstep.replication.scan.observed.Observation;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalBarriers implements TurnTaker {
     private final Scans scans;
     private final Observation observation;
-    private final OpenProposals proposals;
+
     private final SubtreeFiles files;
     private final DeletionGuard guard;
     private final Backlog backlog;
@@ -85,17 +84,12 @@ final class LocalBarriers implements TurnTaker {
         }
     }
 
-    LocalBarriers(
-            Scans scans,
-            SubtreeFiles files,
-            OpenProposals proposals,
-            DeletionGuard guard,
-            Steps steps,
-            PlacementProblems problems) {
+    LocalBarriers(Scans scans, SubtreeFiles files, DeletionGuard guard, Steps steps, PlacementProblems problems) {
+
         this.scans = scans;
         this.files = files;
         this.observation = files.observation();
-        this.proposals = proposals;
+
         this.guard = guard;
         this.backlog = files.backlog();
         this.steps = steps;
@@ -128,7 +122,7 @@ final class LocalBarriers implements TurnTaker {
     /// @param entries the entries to wait for; an empty set means all entries
     /// @param placed completes once each commit up to `logIndex` is either in the folder or cannot be written
     void addPlaced(long logIndex, Set<EntryId> entries, CompletableFuture<List<Problem>> placed) {
-        entries.forEach(backlog::hurry);
+        entries.forEach(backlog::load);
         placing.add(new Placing(logIndex, entries, placed));
     }
 
@@ -136,15 +130,17 @@ final class LocalBarriers implements TurnTaker {
     long passableIndex() {
         return problems.passableIndex(
                 backlog.isComplete()
-                        ? Math.min(backlog.handledIndex(), backlog.deferred().passableIndex())
+                        ? Math.min(
+                                backlog.handledIndex(),
+                                backlog.incoming().deferred().passableIndex())
                         : 0,
-                backlog.dirty().entries());
+                backlog.incoming().window());
     }
 
     @Override
     public void step(long nowNanos) {
         long handledIndex = backlog.isComplete() ? backlog.handledIndex() : 0;
-        Set<EntryId> toPlace = backlog.dirty().entries();
+        Set<EntryId> toPlace = backlog.incoming().window();
         // Drop the waits that their callers have cancelled.
         placing.removeIf(one -> one.placed().isDone());
         if (!placing.isEmpty()) {
@@ -188,7 +184,7 @@ final class LocalBarriers implements TurnTaker {
         if (!backlog.isComplete() || handledIndex < one.logIndex) {
             return false;
         }
-        if (one.left == null && backlog.deferred().placedIndex() < one.logIndex) {
+        if (one.left == null && backlog.incoming().deferred().placedIndex() < one.logIndex) {
             // Some pending entries did not fit into memory. Their paths are unknown here, so any of them may
             // be in the subtree.
             return false;
@@ -196,7 +192,7 @@ final class LocalBarriers implements TurnTaker {
         if (one.left == null) {
             one.left = new HashSet<>(files.unplaced(one.subtree, one.logIndex).keySet());
         }
-        one.left.removeIf(id -> !backlog.contains(id));
+        one.left.removeIf(id -> !backlog.incoming().contains(id));
         return one.left.isEmpty() && !hasUncommittedSurvivor(one.subtree) && one.arrived.complete(null);
     }
 
@@ -213,7 +209,7 @@ final class LocalBarriers implements TurnTaker {
         long reached = passable;
         if (!one.entries().isEmpty()) {
             left = new HashSet<>(one.entries());
-            left.removeIf(id -> !backlog.contains(id));
+            left.removeIf(id -> !backlog.incoming().contains(id));
             reached = problems.passableIndex(handledIndex, left);
         }
         return reached >= one.logIndex() && one.placed().complete(refusals(one.logIndex(), left));
@@ -228,7 +224,7 @@ final class LocalBarriers implements TurnTaker {
     /// uncommitted change, or if replication of the change is halted.
     private boolean needsNoWait(Inode file) {
         return isHalted(file)
-                || !(observation.isDiffering(file) || proposals.files().contains(file));
+                || !(observation.isDiffering(file) || backlog.outgoing().contains(file));
     }
 
     private boolean isHalted(Inode file) {
@@ -246,12 +242,12 @@ final class LocalBarriers implements TurnTaker {
         return AwaitedPaths.of(Stream.empty(), obstacles(subtree));
     }
 
-    AwaitedPaths uncommitted(Subtree subtree) {
+    AwaitedPaths uncommitted(Subtree subtree, List<Problem> lackingSpace) {
         return AwaitedPaths.of(
                 Stream.concat(
                         scans.some(scans.size()).stream().filter(subtree::contains),
                         paths(files.changed(subtree).stream(), subtree)),
-                Stream.concat(obstacles(subtree), in(subtree, proposals.copies().lackingFreeSpace(Integer.MAX_VALUE))));
+                Stream.concat(obstacles(subtree), in(subtree, lackingSpace)));
     }
 
     AwaitedPaths unplaced(Subtree subtree, long logIndex) {

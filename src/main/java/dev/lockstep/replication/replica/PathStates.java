@@ -11,22 +11,21 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.OrderVerdict;
 import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.UpToDate;
 import dev.lockstep.replication.replica.PathState.Stage;
 import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.inbound.PlacementProblems;
-import dev.lockstep.replication.replica.inbound.PlacingOrder;
-import dev.lockstep.replication.replica.outbound.ProposalGate;
-import dev.lockstep.replication.replica.outbound.ProposalRound;
 import dev.lockstep.replication.scan.ChangingFiles;
+import dev.lockstep.replication.scan.LocalChange;
 import dev.lockstep.replication.scan.Scans;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Explains why a path differs between this folder and the catalog, for `lockstep status PATH`. The explanation
-/// comes from the state of the scan and from the last reconciliation plan. Only the control loop uses this class.
-record PathStates(FolderTrees trees, Scans scans, ProposalGate gate, PlacingOrder order, PlacementProblems problems) {
+/// Describes the state of a path's pending change, for `lockstep status PATH`. Only the control loop uses this class.
+record PathStates(FolderTrees trees, Scans scans, PlacementProblems problems) {
 
     PathState of(RelativePath path) {
         Optional<Entry> entry = trees.catalog().read(view -> view.find(path));
@@ -60,32 +59,31 @@ record PathStates(FolderTrees trees, Scans scans, ProposalGate gate, PlacingOrde
     // --- changes in this folder ---
 
     private Optional<Found> local(RelativePath path, @Nullable IndexRecord record) {
-        Optional<ProposalRound.HeldChange> held =
-                gate.held().filter(one -> one.change().path().equals(path)).findFirst();
-        Item item = observed(path);
-        boolean isChanged = item == null
-                ? record != null && trees.observation().isLost(record.inode())
-                : trees.observation().isDiffering(item.inode()) && (record == null || !item.hasContentOf(record));
         if (scans.changing().isListed(path)) {
             return Optional.of(new Found(Stage.OPEN, ChangingFiles.REASON, Optional.of(path)));
         }
-        if (scans.mayBeOpen(path)) {
-            return Optional.of(new Found(Stage.OPEN, "is still open for writing", Optional.of(path)));
-        }
-        if (held.isPresent()) {
-            OrderVerdict.Hold hold = held.get().hold();
-            HoldReason cause = hold.cause().reason();
-            return Optional.of(new Found(
-                    cause == HoldReason.NO_SPACE || cause == HoldReason.HALTED ? Stage.BLOCKED : Stage.UNCOMMITTED,
-                    hold.text()));
-        }
-        Inode inode = item != null ? item.inode() : record == null ? null : record.inode();
-        if (inode != null && trees.disk().undecided().contains(inode)) {
-            return Optional.of(new Found(Stage.UNCOMMITTED, "was sent to the cluster and is not committed yet"));
-        }
-        return isChanged || (record == null && scans.isPending(path))
-                ? Optional.of(new Found(Stage.UNCOMMITTED, "is waiting to be read and sent to the cluster"))
-                : Optional.empty();
+        Item item = observed(path);
+        Inode file = item != null ? item.inode() : record == null ? Inode.ROOT : record.inode();
+        // The node also scans and compares the files that it has written itself.
+        boolean isChanged = record == null || item == null || !item.hasContentOf(record);
+        Optional<Found> waiting =
+                Optional.of(new Found(Stage.UNCOMMITTED, "is waiting to be read and sent to the cluster"));
+        Optional<LocalChange> scanned = trees.outgoing().stateOf(file).filter(_ -> !scans.mayBeOpen(path));
+        return switch (scanned.or(() -> scans.stateOf(path)).orElse(null)) {
+            case LocalChange.Unscanned one
+            when one.mayBeOpen() -> Optional.of(new Found(Stage.OPEN, "is still open for writing", Optional.of(path)));
+            case LocalChange.Held(var _, OrderVerdict.Hold hold, var _) -> {
+                HoldReason cause = hold.cause().reason();
+                boolean isBlocked = cause == HoldReason.NO_SPACE || cause == HoldReason.HALTED;
+                yield Optional.of(new Found(isBlocked ? Stage.BLOCKED : Stage.UNCOMMITTED, hold.text()));
+            }
+            case LocalChange _
+            when trees.outgoing().contains(file) ->
+                Optional.of(new Found(Stage.UNCOMMITTED, "was sent to the cluster and is not committed yet"));
+            case LocalChange _ -> waiting.filter(_ -> isChanged);
+            // A file in a missing directory has no state of its own.
+            case null -> waiting.filter(_ -> trees.observation().isLost(file));
+        };
     }
 
     private @Nullable Item observed(RelativePath path) {
@@ -110,26 +108,23 @@ record PathStates(FolderTrees trees, Scans scans, ProposalGate gate, PlacingOrde
                     "cannot be written: " + refusal.get().reason(),
                     isOpen ? Optional.of(refusal.get().path()) : Optional.empty()));
         }
-        return order.held(id)
-                .map(held -> new Found(Stage.UNPLACED, held.hold().text()))
-                .or(() -> Optional.of(new Found(Stage.UNPLACED, HoldReason.BACKLOG.text()))
-                        .filter(_ -> isLacking(id)));
-    }
-
-    /// Returns whether the folder lacks the entry's current content or name. It is not enough to check the
-    /// backlog of out-of-sync entries, because a written entry stays there until reconciliation runs again.
-    private boolean isLacking(EntryId id) {
         Entry entry = trees.catalog().<@Nullable Entry>read(view -> view.entry(id));
         IndexRecord record = trees.index().main(id);
-        return entry == null
-                || record == null
-                || !record.content().equals(entry.content())
-                || !record.diskName().name().equals(entry.name());
+        if (entry != null && record != null && UpToDate.isRecorded(record, entry, trees.index()::main)) {
+            return Optional.empty();
+        }
+        String cause = switch (trees.incoming().stateOf(id).orElse(null)) {
+            case RemoteChange.Held held -> held.hold().text();
+            case RemoteChange.Suspended.DOWNLOADING -> HoldReason.FETCHING.text();
+            case null, default -> HoldReason.BACKLOG.text();
+        };
+        return Optional.of(new Found(Stage.UNPLACED, cause));
     }
 
     /// Returns the first `limit` local changes that are held back, each with the reason.
     List<Problem> held(int limit) {
-        return gate.held()
+        return trees.outgoing()
+                .held()
                 .limit(limit)
                 .map(one -> new Problem(one.change().path(), one.hold().text()))
                 .toList();

@@ -3,9 +3,6 @@ package dev.lockstep.replication.replica;
 import dev.lockstep.base.model.naming.LinkTargets;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.index.FolderIndex;
-import dev.lockstep.disk.index.Inode;
-import dev.lockstep.replication.reconcile.Item;
-import dev.lockstep.replication.reconcile.ProposedFiles;
 import dev.lockstep.replication.reconcile.Reconciler;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
@@ -69,8 +66,7 @@ final class Planning implements TurnTaker {
     @Override
     public void step(long nowNanos) {
         long begunNanos = clock.getAsLong();
-        backlog.planIf((backlog.hasMissed() && !proposals.isFull())
-                || backlog.deleted().restNanos(begunNanos) == 0);
+        backlog.requestPlanIf((backlog.hasMissed() && !proposals.isFull()) || backlog.restNanos() == 0);
         isHeldUp =
                 backlog.isPlanDue() && begunNanos - nextNanos >= 0 && !(prepareRepair(begunNanos) && plan(begunNanos));
     }
@@ -80,9 +76,7 @@ final class Planning implements TurnTaker {
         if (isHeldUp) {
             return NEVER;
         }
-        return backlog.isPlanDue()
-                ? Math.max(0, nextNanos - clock.getAsLong())
-                : backlog.deleted().restNanos(clock.getAsLong());
+        return backlog.isPlanDue() ? Math.max(0, nextNanos - clock.getAsLong()) : backlog.restNanos();
     }
 
     /// Marks the files that a power loss has damaged, so that reconciliation replaces them. Marking has to wait
@@ -115,15 +109,14 @@ final class Planning implements TurnTaker {
         // Pause for as long as planning took, so that planning uses at most half of the time. If this plan was
         // slow to compute, the next plan will be slow too.
         nextNanos = 2 * clock.getAsLong() - begunNanos;
-        backlog.planned(plan.left(), steps::isPaused);
+        backlog.planned(plan.left());
         run(plan);
         if (!observation.areRenamesKnown() && gate.wastedNanos() > 0) {
             // Leave most of the time to the directory walk that the changes are waiting for.
             nextNanos = clock.getAsLong() + Math.min(3 * gate.wastedNanos(), WALK_NANOS_MAX);
         }
-        // Skip files with a pending proposal. They are reconciled again when the outcome of the proposal arrives.
-        backlog.dirty().files().removeIf(this::isWaiting);
-        backlog.planIf(backlog.hasMissed() && !proposals.isFull());
+
+        backlog.requestPlanIf(backlog.hasMissed() && !proposals.isFull());
         return true;
     }
 
@@ -132,28 +125,18 @@ final class Planning implements TurnTaker {
         ProposalGate.Preselection selected = gate.select();
         Reconciler.Folder here = new Reconciler.Folder(
                 index, observation, proposals.files(), rules.generated(), steps, targets.folder());
-        return Reconciler.plan(
-                view, backlog.takeCommitted(), here, backlog.next(selected.held(), selected.due(), steps::isPaused));
+        return Reconciler.plan(view, backlog.takeCommitted(), here, backlog.next(selected.held(), selected.due()));
     }
 
     private void run(Reconciler.Plan plan) {
         long doneBefore = steps.done();
         // The folder must not be changed while it may have damaged files that were not read yet.
-        boolean isFollowed =
-                steps.run(recovery.isDone() || observation.isComplete() ? plan : plan.withoutWrites(), backlog.dirty());
+        boolean isFollowed = steps.run(recovery.isDone() || observation.isComplete() ? plan : plan.withoutWrites());
         gate.propose(plan, isFollowed);
-        backlog.planIf(isFollowed || (plan.isAwaiting() && steps.done() > doneBefore));
+        backlog.requestPlanIf(isFollowed || (plan.isAwaiting() && steps.done() > doneBefore));
         steps.endPlan();
         if (!steps.isBehind()) {
             intake.admitAll();
         }
-    }
-
-    /// Returns whether the file or its current parent directory has a pending proposal.
-    private boolean isWaiting(Inode inode) {
-        ProposedFiles proposed = proposals.files();
-        Item item = proposed.isEmpty() ? null : observation.item(inode);
-        return proposed.contains(inode)
-                || (item != null && proposed.contains(item.diskName().directory()));
     }
 }

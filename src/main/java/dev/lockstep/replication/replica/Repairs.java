@@ -59,8 +59,7 @@ public final class Repairs {
         loop.execute(() -> {
             if (record.equals(index.record(record.inode()))) {
                 index.put(record.holding(now, record.revision()));
-                backlog.recorded(record.inode());
-                backlog.dirty().entries().add(record.id());
+                backlog.changed(record);
             }
         });
     }

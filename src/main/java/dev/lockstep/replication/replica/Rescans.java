@@ -123,7 +123,8 @@ final class Rescans implements TurnTaker {
         }
         // When the cluster begins to replicate extended attributes, a scan finds those that the files already have.
         // The scan skips new files that were read earlier, so it waits until they are committed.
-        boolean isWanted = scanned != owners.xattrs().selection() && backlog.toPropose() == 0;
+        boolean isWanted =
+                scanned != owners.xattrs().selection() && backlog.outgoing().toPropose() == 0;
         if (nextNanos != 0 && (nowNanos - nextNanos > 0 || isWanted)) {
             nextNanos = 0;
             scanned = owners.xattrs().selection();
@@ -156,7 +157,7 @@ final class Rescans implements TurnTaker {
         if (isHalted && !wasHalted) {
             nextNanos = nowNanos + CONFIRM_AFTER_NANOS;
         }
-        backlog.planIf(wasHalted && !isHalted);
+        backlog.requestPlanIf(wasHalted && !isHalted);
         wasHalted = isHalted;
     }
 }

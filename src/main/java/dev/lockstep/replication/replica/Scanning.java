@@ -10,10 +10,10 @@ import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.outbound.OpenProposals;
 import dev.lockstep.replication.replica.outbound.ProposalGate;
-import dev.lockstep.replication.replica.outbound.ProposalRound;
 import dev.lockstep.replication.replica.recovery.FirstTurn;
 import dev.lockstep.replication.replica.recovery.Recovery;
 import dev.lockstep.replication.scan.Hints;
+import dev.lockstep.replication.scan.LocalChange;
 import dev.lockstep.replication.scan.ScanMemory;
 import dev.lockstep.replication.scan.ScanMemory.Watermark;
 import dev.lockstep.replication.scan.Scans;
@@ -106,7 +106,7 @@ final class Scanning implements TurnTaker {
         if (untilRetry(nowNanos) == 0) {
             memory.retryBlocked();
         }
-        backlog.planIf(scans.step(capacity()));
+        backlog.requestPlanIf(scans.step(capacity()));
         plansSeen = backlog.plans();
 
         fullNanos = memory.isAbove(Watermark.FULL) ? OptionalLong.of(nowNanos) : OptionalLong.empty();
@@ -143,7 +143,7 @@ final class Scanning implements TurnTaker {
             resolveStall(nowNanos);
         }
         if (backlog.plans() != plansSeen) {
-            backlog.planIf(memory.putBackLater(heldFor(cause -> cause == HoldReason.UNSCANNED)));
+            backlog.requestPlanIf(memory.putBackLater(heldFor(cause -> cause == HoldReason.UNSCANNED)));
         }
     }
 
@@ -159,7 +159,7 @@ final class Scanning implements TurnTaker {
             return;
         }
         plansBefore = backlog.plans();
-        backlog.planIf(true);
+        backlog.requestPlan();
     }
 
     /// Sets the halted changes aside, or all held-back changes if none is halted. More halted changes are likely
@@ -175,9 +175,10 @@ final class Scanning implements TurnTaker {
     }
 
     private Stream<PendingChange<Inode>> heldFor(Predicate<HoldReason> cause) {
-        return gate.held()
+        return backlog.outgoing()
+                .held()
                 .filter(one -> cause.test(one.hold().cause().reason()))
-                .map(ProposalRound.HeldChange::change);
+                .map(LocalChange.Held::change);
     }
 
     /// Returns whether something is in progress that may let changes leave the memory.

@@ -10,7 +10,6 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.materialize.Locations;
 import dev.lockstep.replication.reconcile.Item;
-import dev.lockstep.replication.reconcile.ProposedFiles;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.Subtree;
@@ -26,18 +25,12 @@ import org.jspecify.annotations.Nullable;
 /// Finds the pending changes in a [Subtree]: local changes that are not committed, and commits that are not
 /// written to the folder. A file that is renamed into or out of a subtree counts as part of that subtree. Only
 /// the control loop uses this class.
-record SubtreeFiles(
-        Catalog catalog,
-        FolderIndex index,
-        Observation observation,
-        Locations locations,
-        ProposedFiles proposals,
-        Backlog backlog) {
+record SubtreeFiles(Catalog catalog, FolderIndex index, Observation observation, Locations locations, Backlog backlog) {
 
     /// Returns the files in the subtree that have an uncommitted local change.
     Set<Inode> changed(Subtree subtree) {
         Set<Inode> files = new HashSet<>(observation.differing());
-        files.addAll(proposals.files());
+        files.addAll(backlog.outgoing().files(backlog.outgoing()::contains));
         if (!subtree.equals(Subtree.WHOLE)) {
             files.removeIf(file -> path(file, subtree).isEmpty());
         }
@@ -52,7 +45,7 @@ record SubtreeFiles(
         IndexRecord record = index.record(file);
         return (item == null ? Optional.<RelativePath>empty() : within(locations.path(item.diskName()), subtree))
                 .or(() -> record == null ? Optional.empty() : path(record, subtree))
-                .or(() -> proposals.agreed(file).flatMap(agreed -> path(agreed, subtree)))
+                .or(() -> backlog.outgoing().agreed(file).flatMap(agreed -> path(agreed, subtree)))
                 .or(() -> item == null ? Optional.empty() : within(futurePath(item), subtree));
     }
 
@@ -81,8 +74,8 @@ record SubtreeFiles(
     /// is mapped to its path in the catalog or in the folder.
     Map<EntryId, RelativePath> unplaced(Subtree subtree, long logIndex) {
         Map<EntryId, RelativePath> entries = new HashMap<>();
-        for (EntryId id : backlog.dirty().entries()) {
-            if (backlog.indexBefore(id) < logIndex) {
+        for (EntryId id : backlog.incoming().window()) {
+            if (backlog.incoming().indexBefore(id) < logIndex) {
                 RelativePath agreed = catalog.<@Nullable RelativePath>read(view -> view.path(id));
                 within(agreed, subtree)
                         .or(() -> index.of(id).stream()

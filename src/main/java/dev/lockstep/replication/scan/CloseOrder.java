@@ -1,6 +1,7 @@
 package dev.lockstep.replication.scan;
 
 import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Invariant;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderRoot;
@@ -603,6 +604,16 @@ public final class CloseOrder {
                 : isNamed ? Queued.Form.NAMED_FILE : Queued.Form.FILE;
     }
 
+    void checkInvariants() {
+        Invariant.check(
+                pathBytes
+                        == closed.values().stream()
+                                .mapToInt(file -> file.path.heapBytes())
+                                .sum(),
+                "the closed files are counted",
+                pathBytes);
+    }
+
     int pathBytes() {
         return pathBytes;
     }
@@ -676,14 +687,14 @@ public final class CloseOrder {
 
     /// Returns the completed files and symlinks that still have to be proposed.
     ///
-    /// @param resting the files that the reconciler has not examined since the last call. Their state is looked
+    /// @param parked the files that the reconciler has not examined since the last call. Their state is looked
     ///     up again only if they have been scanned in the meantime.
-    public List<ClosedFile> waiting(Set<Inode> resting) {
+    public List<ClosedFile> waiting(Set<Inode> parked) {
         List<ClosedFile> waiting = new ArrayList<>();
         closed.values().removeIf(file -> {
             Item item = file.item;
             boolean isKept =
-                    (item != null && resting.contains(item.inode()) && observation.isLatest(item)) || refresh(file);
+                    (item != null && parked.contains(item.inode()) && observation.isLatest(item)) || refresh(file);
             if (!isKept) {
                 drop(file, item == null ? null : observation.item(item.inode()));
             } else if (!file.isProposed) {

@@ -1,10 +1,12 @@
 package dev.lockstep.replication.scan;
 
 import dev.lockstep.base.model.HeapBudget;
+import dev.lockstep.base.model.Invariant;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.scan.observed.Subtree;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -63,7 +65,13 @@ public final class DirtyPaths {
     /// A path that is waiting for its scan.
     ///
     /// @param sequence the sequence number of the oldest unprocessed change hint for the path
-    record DirtyPath(RelativePath path, long sequence, long firstNanos, long dueNanos, Use use) {}
+    record DirtyPath(RelativePath path, long sequence, long firstNanos, long dueNanos, Use use)
+            implements LocalChange.Unscanned {
+        @Override
+        public boolean mayBeOpen() {
+            return use.mayBeOpen();
+        }
+    }
 
     private final Map<RelativePath, DirtyPath> byPath = new HashMap<>();
     private final PriorityQueue<DirtyPath> byDue =
@@ -151,6 +159,22 @@ public final class DirtyPaths {
 
     int heapBytes() {
         return heapBytes;
+    }
+
+    void checkInvariants() {
+        Invariant.check(
+                heapBytes
+                        == byPath.keySet().stream()
+                                .mapToInt(path -> ENTRY_BYTES + path.ownHeapBytes())
+                                .sum(),
+                "the waiting paths are counted",
+                heapBytes);
+        Invariant.check(new HashSet<>(byDue).containsAll(byPath.values()), "each path has a timer", byPath);
+    }
+
+    @Nullable
+    DirtyPath get(RelativePath path) {
+        return byPath.get(path);
     }
 
     boolean contains(RelativePath path) {

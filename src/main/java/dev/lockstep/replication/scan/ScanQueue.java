@@ -43,7 +43,7 @@ final class ScanQueue {
             long sinceNanos,
             Cause cause,
             Form form)
-            implements Comparable<Queued> {
+            implements LocalChange.Unscanned, Comparable<Queued> {
         enum Form {
             FILE,
             /// A file that got its name from a rename or link(2), and therefore counts as closed.

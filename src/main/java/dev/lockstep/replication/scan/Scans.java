@@ -23,6 +23,7 @@ import dev.lockstep.replication.watch.RecentPaths;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -657,11 +658,19 @@ public final class Scans {
                 : restNanos;
     }
 
+    public Optional<LocalChange.Unscanned> stateOf(RelativePath path) {
+        return Optional.ofNullable(
+                dirty.contains(path) ? dirty.get(path) : order.queue().get(path));
+    }
+
+    public void checkInvariants() {
+        dirty.checkInvariants();
+        order.checkInvariants();
+    }
+
     /// Returns whether the path may have changed and is still waiting to be scanned.
     public boolean isPending(RelativePath path) {
-        return dirty.contains(path)
-                || order.queue().get(path) != null
-                || largeReads.paths().contains(path);
+        return stateOf(path).isPresent() || largeReads.paths().contains(path);
     }
 
     /// Returns whether a program has written to the file and has not closed it yet.

@@ -29,6 +29,7 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.MemoryIndexStore;
 import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
+import dev.lockstep.replication.replica.core.OutgoingChanges;
 import dev.lockstep.replication.scan.observed.HeapBounds;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ final class ReconcilerTest {
     private final FolderIndex index = new FolderIndex(new MemoryIndexStore());
     private final DirtySet dirty = new DirtySet();
     private final Observation observation = new Observation(
-            index, dirty.files(), new HeapBounds(index.workspace(), 8192, HeapBudget.LOCAL_CHANGES.bytes()));
+            index, dirty.files()::add, new HeapBounds(index.workspace(), 8192, HeapBudget.LOCAL_CHANGES.bytes()));
     private final List<String> proposed = new ArrayList<>();
     private Map<String, String> tree = new TreeMap<>();
     private long logIndex;
@@ -208,7 +209,7 @@ final class ReconcilerTest {
         Reconciler.Folder folder = new Reconciler.Folder(
                 index,
                 observation,
-                new ProposedFiles(),
+                new OutgoingChanges(index, observation.bounds()),
                 new GeneratedFiles(Bytes.EMPTY),
                 new Unobstructed(),
                 Bytes.utf8("/srv/shared"));

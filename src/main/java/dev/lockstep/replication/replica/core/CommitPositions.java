@@ -6,24 +6,19 @@ import dev.lockstep.base.model.Outcome;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Applied;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers the Raft log positions of committed changes that are not written to the folder yet. Only the entries
-/// that the [Backlog] has in memory are tracked. The catalog cannot provide these positions, because it has only
-/// the latest state of an entry and no state of a deleted entry. Only the control loop uses this class.
+/// Computes the Raft log positions of committed changes that are not written to the folder yet. The catalog cannot
+/// provide them, because it has only the latest state of an entry and no state of a deleted entry.
 public final class CommitPositions {
     /// The maximum number of log ranges that are remembered for deleted entries. Beyond this number, the latest
     /// ranges are merged.
     private static final int SKIPPED_MAX = 64;
-
-    private final Map<EntryId, Range> ranges = new HashMap<>();
 
     /// Each range is a part of the Raft log in which an entry was changed and then deleted, before this node
     /// could write the change to the folder. The ranges are sorted and do not overlap.
@@ -48,49 +43,33 @@ public final class CommitPositions {
         return entry.content().isDirectory() ? entry.revision() : entry.changed();
     }
 
-    /// Stores the log positions of a commit's changes. Call this before the commit's entries are added to the
-    /// backlog.
+    /// Returns the range of an entry after a commit has changed it.
     ///
-    /// @param wasPlaced tells whether the folder had all earlier changes of an entry
-    public void take(Applied commit, Predicate<EntryId> wasPlaced) {
-        Map<EntryId, Revision> deletions =
-                commit.touched().size() > commit.entries().size() ? accepted(commit) : Map.of();
-        for (EntryId id : commit.touched()) {
-            Entry entry = commit.entries().get(id);
-            Range before = ranges.get(id);
-            Revision now = entry == null ? deletions.getOrDefault(id, deletedBy(commit.logIndex())) : entry.changed();
-            int name = entry == null
-                    ? 0
-                    : 31 * entry.parent().hashCode() + entry.name().hashCode();
-            boolean isOfAttributes = before != null && entry != null && before.name() == name;
-            Revision first = before != null
-                    ? before.first()
-                    : wasPlaced.test(id) ? min(now, entry == null ? now : entry.revision(), commit) : Revision.NONE;
-            ranges.put(
-                    id,
-                    new Range(
-                            first,
-                            before != null && entry != null && isOfAttributes
-                                    ? max(before.last(), entry.revision())
-                                    : now,
-                            name));
-            if (entry == null && first.logIndex() < commit.logIndex()) {
-                skip(new Range(first, now, 0));
-            }
+    /// @param wasPlaced whether the folder had all earlier changes of the entry
+    Range after(
+            Applied commit, EntryId id, Map<EntryId, Revision> deletions, @Nullable Range before, boolean wasPlaced) {
+        Entry entry = commit.entries().get(id);
+        Revision now = entry == null ? deletions.getOrDefault(id, deletedBy(commit.logIndex())) : entry.changed();
+        int name = entry == null
+                ? 0
+                : 31 * entry.parent().hashCode() + entry.name().hashCode();
+        Revision own = entry != null && entry.revision().logIndex() == commit.logIndex() ? entry.revision() : now;
+        Revision first = before != null ? before.first() : wasPlaced ? own : Revision.NONE;
+        if (entry == null && first.logIndex() < commit.logIndex()) {
+            skip(new Range(first, now, 0));
         }
+        return before != null && entry != null && before.name() == name
+                ? new Range(first, Collections.max(List.of(before.last(), entry.revision())), name)
+                : new Range(first, now, name);
     }
 
-    private static Revision min(Revision changed, Revision content, Applied commit) {
-        return content.logIndex() == commit.logIndex() ? content : changed;
-    }
-
-    private static Revision max(Revision one, Revision other) {
-        return one.compareTo(other) < 0 ? other : one;
-    }
-
-    private static Map<EntryId, Revision> accepted(Applied commit) {
+    /// Returns the position of each accepted change, if the commit has deleted anything.
+    static Map<EntryId, Revision> deletions(Applied commit) {
         Map<EntryId, Revision> positions = new HashMap<>();
-        for (int i = 0; i < commit.outcomes().size(); i++) {
+        for (int i = 0;
+                commit.touched().size() > commit.entries().size()
+                        && i < commit.outcomes().size();
+                i++) {
             if (commit.outcomes().get(i) instanceof Outcome.Accepted accepted) {
                 positions.put(accepted.entry(), new Revision(commit.logIndex(), i));
             }
@@ -108,25 +87,6 @@ public final class CommitPositions {
         skipped.addLast(new Range(first, range.last(), 0));
     }
 
-    /// Restores the log positions of an entry's pending changes when the entry is loaded from disk back into
-    /// memory, see [DeferredEntries].
-    void resume(DeferredEntries.Deferred entry) {
-        Revision first =
-                entry.since().map(since -> new Revision(since.logIndex(), 0)).orElse(Revision.NONE);
-        ranges.putIfAbsent(entry.id(), new Range(first, entry.position().revision(), 0));
-    }
-
-    /// Returns the range of Raft log positions in which an entry has pending changes. The range is estimated if
-    /// none of the entry's commits is known.
-    ///
-    /// @param entry supplies the catalog entry for the estimate; supplies null if the entry was deleted
-    public Range of(EntryId id, Supplier<@Nullable Entry> entry, long handledIndex) {
-        return ranges.computeIfAbsent(id, _ -> {
-            Entry now = entry.get();
-            return new Range(Revision.NONE, now == null ? deletedBy(handledIndex) : estimate(now), 0);
-        });
-    }
-
     /// Returns the parts of the Raft log in which entries were changed and then deleted before this node could
     /// write them. Ranges that end before `first` are dropped permanently.
     ///
@@ -134,13 +94,5 @@ public final class CommitPositions {
     public List<Range> skippedSince(Revision first) {
         skipped.removeIf(range -> range.last().compareTo(first) < 0);
         return List.copyOf(skipped);
-    }
-
-    void remove(EntryId id) {
-        ranges.remove(id);
-    }
-
-    void retain(Set<EntryId> entries) {
-        ranges.keySet().retainAll(entries);
     }
 }

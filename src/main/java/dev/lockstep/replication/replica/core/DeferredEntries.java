@@ -124,10 +124,11 @@ public final class DeferredEntries {
     ///     known
     public record Deferred(
             Position position,
-            Optional<Backlog.Since> since,
+            Optional<RemoteChange.Since> since,
             Followers followers,
             OptionalInt ordered,
-            Optional<Problem> refusal) {
+            Optional<Problem> refusal)
+            implements RemoteChange {
         Deferred in(OptionalInt directory) {
             return new Deferred(position, since, followers, directory, refusal);
         }
@@ -137,8 +138,8 @@ public final class DeferredEntries {
         }
 
         /// Returns the log index of the entry's first commit that is not in the folder; 0 if it is unknown.
-        private long logIndex() {
-            return since.map(Backlog.Since::logIndex).orElse(0L);
+        long logIndex() {
+            return since.map(RemoteChange.Since::logIndex).orElse(0L);
         }
     }
 
@@ -181,22 +182,18 @@ public final class DeferredEntries {
     /// skipped.
     ///
     /// @param directory the entry's parent directory; empty if later files do not have to wait for the entry
-    public void addPending(Deferred entry, Optional<RelativePath> directory) {
+    void addPending(Deferred entry, Optional<RelativePath> directory) {
         add(entry);
         Position before = entry.position().before();
         cursor = cursor == null || before.compareTo(cursor) < 0 ? before : cursor;
         directory.ifPresent(path -> predecessors
-                .computeIfAbsent(entry.since().flatMap(Backlog.Since::node), _ -> new DirectoriesAbove<>())
+                .computeIfAbsent(entry.since().flatMap(RemoteChange.Since::node), _ -> new DirectoriesAbove<>())
                 .add(path, path));
     }
 
     /// Adds an entry that cannot be written to the folder now, without moving the cursor back. The entry is
     /// retried when the cursor next reaches it.
-    public void addBlocked(Deferred entry) {
-        add(entry);
-    }
-
-    private void add(Deferred entry) {
+    void add(Deferred entry) {
         Deferred before = remove(entry.id());
         Deferred merged = before != null && before.logIndex() < entry.logIndex()
                 ? new Deferred(entry.position(), before.since(), entry.followers(), entry.ordered(), entry.refusal())
@@ -237,7 +234,7 @@ public final class DeferredEntries {
     }
 
     /// Moves the cursor back to the first entry.
-    public void beginPass() {
+    void beginPass() {
         cursor = isEmpty() ? null : Position.START;
     }
 
@@ -270,8 +267,10 @@ public final class DeferredEntries {
         return inOrder.isEmpty();
     }
 
-    boolean contains(EntryId id) {
-        return revisions.get(id) != null;
+    @Nullable
+    Deferred get(EntryId id) {
+        Revision revision = revisions.get(id);
+        return revision == null ? null : inOrder.get(new Position(revision, id));
     }
 
     public boolean isPassOver() {
@@ -312,8 +311,7 @@ public final class DeferredEntries {
     }
 
     public Optional<Problem> refusal(EntryId id) {
-        Revision revision = isAnyRefused() ? revisions.get(id) : null;
-        Deferred entry = revision == null ? null : inOrder.get(new Position(revision, id));
+        Deferred entry = isAnyRefused() ? get(id) : null;
         return entry == null ? Optional.empty() : entry.refusal();
     }
 
@@ -352,9 +350,9 @@ public final class DeferredEntries {
     private static Deferred read(ByteBuffer in) {
         Position position = POSITION.reader().apply(in);
         long logIndex = in.getLong();
-        Optional<Backlog.Since> since = logIndex == 0
+        Optional<RemoteChange.Since> since = logIndex == 0
                 ? Optional.empty()
-                : Optional.of(new Backlog.Since(
+                : Optional.of(new RemoteChange.Since(
                         logIndex,
                         in.getLong(),
                         Optional.of(get(in).toUtf8())

@@ -1,5 +1,7 @@
 package dev.lockstep.replication.replica.core;
 
+import static dev.lockstep.replication.replica.core.RemoteChange.Suspended.AWAITING_DIRECTORY;
+
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.cluster.catalog.Applied;
 import java.util.HashSet;
@@ -9,44 +11,43 @@ import java.util.function.UnaryOperator;
 /// Delays the removal of files while another node is deleting their directory in a series of commits. The files
 /// stay in the folder until the directory itself is deleted, so that the whole directory can be removed at once.
 /// Only the control loop uses this class.
-public final class DeletedEntries {
+final class DeletedEntries {
     /// How long files stay in the folder after the latest commit that deletes files from their directory. The
     /// delay is limited because the deletion of the directory itself may be rejected, or may never be proposed.
-    private static final long PATIENCE_NANOS = 1_000_000_000;
+    private static final long DELAY_NANOS = 1_000_000_000;
 
-    private final Set<EntryId> held = new HashSet<>();
+    private final IncomingChanges incoming;
     private final Set<EntryId> directories = new HashSet<>();
     private long untilNanos;
 
+    DeletedEntries(IncomingChanges incoming) {
+        this.incoming = incoming;
+    }
+
     /// Starts delaying the removal of files if the commit is part of deleting a directory. Ends the delay once
     /// all such directories are deleted. Call this for every commit from another node.
-    public void take(Applied commit, long nowNanos) {
+    void take(Applied commit, long nowNanos) {
         boolean isOver = directories.removeIf(
                 id -> commit.touched().contains(id) && !commit.entries().containsKey(id));
         if (!commit.emptied().isEmpty()) {
             directories.addAll(commit.emptied());
             commit.touched().stream()
                     .filter(id -> !commit.entries().containsKey(id))
-                    .forEach(held::add);
-            untilNanos = nowNanos + PATIENCE_NANOS;
+                    .forEach(id -> incoming.suspend(id, AWAITING_DIRECTORY));
+            untilNanos = nowNanos + DELAY_NANOS;
         }
         if (isOver && directories.isEmpty()) {
             untilNanos = nowNanos;
         }
     }
 
-    public Set<EntryId> held() {
-        return held;
-    }
-
     /// Returns the nanoseconds until the delayed files may be removed; [Long#MAX_VALUE] if there are no such
     /// files.
-    public long restNanos(long nowNanos) {
-        return held.isEmpty() ? Long.MAX_VALUE : isFull() ? 0 : Math.max(0, untilNanos - nowNanos);
-    }
-
-    private boolean isFull() {
-        return held.size() >= Backlog.ADMITTED_CHANGES_MAX;
+    long restNanos(long nowNanos) {
+        int held = incoming.awaitingDirectory();
+        return held == 0
+                ? Long.MAX_VALUE
+                : held >= Backlog.ADMITTED_CHANGES_MAX ? 0 : Math.max(0, untilNanos - nowNanos);
     }
 
     /// Allows the delayed files to be removed once the delay has ended. If too many files accumulate before then,
@@ -57,6 +58,7 @@ public final class DeletedEntries {
         if (restNanos(nowNanos) > 0) {
             return;
         }
+        Set<EntryId> held = incoming.inState(AWAITING_DIRECTORY::equals);
         Set<EntryId> released = new HashSet<>(held);
         if (untilNanos - nowNanos > 0) {
             released.removeIf(entry -> !held.contains(directory.apply(entry)));
@@ -64,8 +66,8 @@ public final class DeletedEntries {
         if (released.size() < held.size() / 4) {
             released.addAll(held);
         }
-        held.removeAll(released);
-        if (held.isEmpty()) {
+        released.forEach(id -> incoming.resume(id, AWAITING_DIRECTORY));
+        if (incoming.awaitingDirectory() == 0) {
             directories.clear();
         }
     }

@@ -8,6 +8,7 @@ import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.reconcile.UpToDate;
 import dev.lockstep.replication.replica.core.DeferredEntries.Deferred;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,14 +94,15 @@ public final class Differences {
                 .flatMap(entry -> Stream.of(entry.id(), entry.parent()))
                 .collect(Collectors.toSet()));
         for (Entry entry : some) {
-            if (!isRecorded(entry, mains)) {
+            IndexRecord record = mains.get(entry.id());
+            if (record == null || !UpToDate.isRecorded(record, entry, mains::get)) {
                 mayHaveSurplus = true;
                 if (entry.changed().logIndex() <= logIndex) {
                     page.entries()
                             .add(found(
                                     entry.id(),
                                     CommitPositions.estimate(entry),
-                                    DeferredEntries.Followers.of(entry, mains.get(entry.id()))));
+                                    DeferredEntries.Followers.of(entry, record)));
                 }
             }
         }
@@ -141,18 +143,5 @@ public final class Differences {
                 followers,
                 OptionalInt.empty(),
                 Optional.empty());
-    }
-
-    private static boolean isRecorded(Entry entry, Map<EntryId, IndexRecord> records) {
-        IndexRecord record = records.get(entry.id());
-        IndexRecord parent = records.get(entry.parent());
-        Inode directory = entry.parent().equals(EntryId.ROOT) ? Inode.ROOT : parent == null ? null : parent.inode();
-        return record != null
-                && record.intent().isEmpty()
-                && record.revision().equals(entry.revision())
-                && record.content().equals(entry.content())
-                && record.attributes().equals(entry.attributes())
-                && record.diskName().name().equals(entry.name())
-                && record.diskName().directory().equals(directory);
     }
 }

@@ -23,6 +23,14 @@ public record FolderTrees(Catalog catalog, AgreedPaths agreed, ObservedFolder di
         return disk.observation();
     }
 
+    public OutgoingChanges outgoing() {
+        return backlog.outgoing();
+    }
+
+    public IncomingChanges incoming() {
+        return backlog.incoming();
+    }
+
     public Locations locations() {
         return new Locations(disk.observation(), disk.root());
     }

@@ -10,12 +10,13 @@ import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
-import dev.lockstep.replication.reconcile.ProposedFiles;
 import dev.lockstep.replication.replica.core.AgreedPaths;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.DeferredEntries;
 import dev.lockstep.replication.replica.core.DeferredEntries.Position;
 import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.IncomingChanges;
+import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.HashMap;
@@ -56,8 +57,9 @@ public final class BacklogWindow implements TurnTaker {
     private final Catalog catalog;
     private final FolderIndex index;
     private final Observation observation;
-    private final ProposedFiles undecided;
+
     private final Backlog backlog;
+    private final IncomingChanges incoming;
     private final AgreedPaths agreed;
     private final DeferredEntries deferred;
     private final Steps steps;
@@ -87,10 +89,11 @@ public final class BacklogWindow implements TurnTaker {
         this.catalog = trees.catalog();
         this.index = trees.index();
         this.observation = trees.observation();
-        this.undecided = trees.disk().undecided();
+
         this.backlog = trees.backlog();
         this.agreed = trees.agreed();
-        this.deferred = backlog.deferred();
+        this.incoming = trees.incoming();
+        this.deferred = incoming.deferred();
         this.steps = steps;
         this.problems = problems;
         this.isFirstScanDone = isFirstScanDone;
@@ -132,7 +135,7 @@ public final class BacklogWindow implements TurnTaker {
     }
 
     private int size() {
-        return backlog.dirty().entries().size() - backlog.deleted().held().size();
+        return incoming.window().size() - incoming.awaitingDirectory();
     }
 
     private void deferLatest() {
@@ -146,29 +149,34 @@ public final class BacklogWindow implements TurnTaker {
             Entry entry = catalog.read(view -> view.entry(id));
             Optional<RelativePath> directory = entry == null
                             || !(entry.content() instanceof Content.File)
-                            || backlog.since(id) == null
-                            || problems.isHopeless(id)
+                            || incoming.since(id) == null
+                            || steps.isFailing(id)
                     ? Optional.empty()
                     : directories.computeIfAbsent(
                             entry.parent(), parent -> catalog.read(view -> Optional.ofNullable(view.path(parent))));
-            deferred.addPending(takeOut(position, entry, problems.refusal(id)), directory);
+            incoming.defer(takeOut(position, entry, problems.refusal(id)), directory);
         }
     }
 
     /// Returns the backlog entries that may be moved from memory to disk, earliest first. An entry with a local
     /// change has to stay in memory, so that the change is still proposed.
     private List<Position> deferrable() {
-        return backlog.dirty().entries().stream()
-                .filter(id ->
-                        !id.equals(EntryId.ROOT) && !backlog.deleted().held().contains(id))
+        return incoming.inState(state -> state != RemoteChange.Suspended.AWAITING_DIRECTORY).stream()
+                .filter(id -> !id.equals(EntryId.ROOT))
                 .filter(id -> index.of(id).stream().map(IndexRecord::inode).allMatch(this::isUnchanged))
-                .map(backlog::position)
+                .map(id -> new Position(
+                        incoming.range(
+                                        id,
+                                        () -> catalog.<@Nullable Entry>read(view -> view.entry(id)),
+                                        backlog.handledIndex())
+                                .last(),
+                        id))
                 .sorted()
                 .toList();
     }
 
     private boolean isUnchanged(Inode file) {
-        return !observation.isDiffering(file) && !undecided.contains(file) && observation.item(file) != null;
+        return !observation.isDiffering(file) && !backlog.outgoing().contains(file) && observation.item(file) != null;
     }
 
     private DeferredEntries.Deferred takeOut(Position position, @Nullable Entry entry, Optional<Problem> refusal) {
@@ -177,9 +185,9 @@ public final class BacklogWindow implements TurnTaker {
                 ? DeferredEntries.Followers.NONE
                 : DeferredEntries.Followers.of(entry, index.main(id));
         OptionalInt ordered = steps.order().isPassedOver(id) ? OptionalInt.empty() : agreed.orderedKey(id);
-        Optional<Backlog.Since> since = Optional.ofNullable(backlog.since(id));
+        Optional<RemoteChange.Since> since = Optional.ofNullable(incoming.since(id));
         steps.forget(id);
-        backlog.remove(id);
+        backlog.dropFilesOf(id);
         return new DeferredEntries.Deferred(position, since, followers, ordered, refusal);
     }
 
@@ -203,10 +211,9 @@ public final class BacklogWindow implements TurnTaker {
         }
         deferBlocked(entries.stream().filter(isBlocked).toList());
         if (deferred.isPassOver()) {
-            pass = new Pass(backlog.size(), nowNanos, OptionalLong.empty());
-            deferred.beginPass();
+            pass = new Pass(incoming.size(), nowNanos, OptionalLong.empty());
         }
-        backlog.load(Math.max(1, entriesMax / 2));
+        backlog.load(Math.max(1, entriesMax / 2), deferred.isPassOver());
         idle = Set.of();
         progressNanos = nowNanos;
     }
@@ -231,7 +238,7 @@ public final class BacklogWindow implements TurnTaker {
         long endedNanos = pass.endedNanos().orElse(nowNanos);
         pass = new Pass(pass.entries(), pass.begunNanos(), OptionalLong.of(endedNanos));
         long pauseNanos = Math.clamp(PAUSE * (endedNanos - pass.begunNanos()), CHECK_EVERY_NANOS, PAUSE_NANOS_MAX);
-        return backlog.size() < pass.entries() || nowNanos - endedNanos >= pauseNanos;
+        return incoming.size() < pass.entries() || nowNanos - endedNanos >= pauseNanos;
     }
 
     /// Moves blocked entries from memory to disk. A limited number of unwritable entries stays in memory, so that
@@ -247,7 +254,7 @@ public final class BacklogWindow implements TurnTaker {
             if (isLink
                     ? ++links > entriesMax / 8
                     : refusal.isEmpty() || ++listed > Math.min(Limits.REFUSALS_MAX, entriesMax / 8)) {
-                deferred.addBlocked(takeOut(position, entry, refusal));
+                incoming.deferBlocked(takeOut(position, entry, refusal));
             }
         }
     }

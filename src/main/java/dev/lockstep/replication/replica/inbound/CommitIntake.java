@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +49,7 @@ public final class CommitIntake {
     private final StepRetries retries;
     private final Backlog backlog;
     private final Executor loop;
-    private final LongSupplier clock;
+
     private final Semaphore memoryPermits = new Semaphore(BYTES_MAX);
     private int takenBytes;
     private volatile boolean isClosed;
@@ -64,10 +63,9 @@ public final class CommitIntake {
             ContentStore contents,
             OpenProposals proposals,
             StepRetries retries,
-            Executor loop,
-            LongSupplier clock) {
+            Executor loop) {
         this.node = node;
-        this.clock = clock;
+
         this.index = trees.index();
         this.observation = trees.observation();
         this.contents = contents;
@@ -118,18 +116,13 @@ public final class CommitIntake {
         }
         // The commit has changed these entries, so writes that failed before may succeed now.
         applied.touched().forEach(id -> retries.renew(RetryKey.of(id)));
-        backlog.positions().take(applied, id -> backlog.isComplete() && !backlog.contains(id));
-        backlog.touched(
-                applied.touched(), applied.logIndex(), applied.operation().map(OperationId::node));
-        if (!applied.operation().map(OperationId::node).equals(Optional.of(node))) {
-            backlog.deleted().take(applied, clock.getAsLong());
-        }
+        backlog.committed(applied, applied.operation().map(OperationId::node).equals(Optional.of(node)));
         try (var _ = contents.stay()) {
             keepSuperseded(applied, decided);
             spill(contents);
         }
         backlog.handled(applied);
-        backlog.settle(decided, applied, proposals.files());
+        backlog.settle(decided, applied);
     }
 
     /// Keeps files that another node has deleted while a user was moving their directory on this node. Each such
@@ -146,7 +139,7 @@ public final class CommitIntake {
                     index.remove(record.inode());
                     observation.see(item);
                     observation.addSurvivor(record.inode());
-                    backlog.planIf(true);
+                    backlog.requestPlan();
                 }
             }
         }

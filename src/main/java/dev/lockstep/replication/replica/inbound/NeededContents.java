@@ -6,8 +6,6 @@ import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.index.DiskName;
-import dev.lockstep.disk.index.FolderIndex;
-import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.replication.materialize.Locations;
 import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.PendingChange;
@@ -16,10 +14,10 @@ import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.AgreedPaths;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.scan.compare.Background;
-import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.transfer.PeerContents;
 import java.io.IOException;
 import java.util.Optional;
@@ -28,31 +26,24 @@ import org.jspecify.annotations.Nullable;
 /// Decides when to download the file content that a reconciliation step needs. The step is held back until the
 /// content has arrived. Only the control loop uses this class.
 public final class NeededContents {
-    private final FolderIndex index;
-    private final Observation observation;
+
     private final Locations locations;
     private final Backlog backlog;
     private final AgreedPaths agreed;
     private final ContentStore contents;
     private final StepRetries retries;
-    private final PlacingOrder order;
+
     private final Fetches fetches;
 
     public NeededContents(
-            FolderTrees trees,
-            ContentStore contents,
-            PeerContents peers,
-            StepRetries retries,
-            PlacingOrder order,
-            Background background) {
-        this.index = trees.index();
-        this.observation = trees.observation();
+            FolderTrees trees, ContentStore contents, PeerContents peers, StepRetries retries, Background background) {
+
         this.locations = trees.locations();
         this.backlog = trees.backlog();
         this.agreed = trees.agreed();
         this.contents = contents;
         this.retries = retries;
-        this.order = order;
+
         this.fetches = new Fetches(contents, peers, retries, background);
     }
 
@@ -64,8 +55,8 @@ public final class NeededContents {
     /// runs.
     ///
     /// @return the reason why the file has to wait; empty if its content is available or is not needed
-    Optional<HoldReason> lackOfContent(PendingChange<RemoteChanges.Lacking> change) {
-        RemoteChanges.Lacking lacking = change.subject();
+    Optional<HoldReason> lackOfContent(PendingChange<RemoteChange.Lacking> change) {
+        RemoteChange.Lacking lacking = change.subject();
         Entry entry = lacking.entry();
         if (entry == null
                 || !(entry.content() instanceof Content.File file)
@@ -93,7 +84,8 @@ public final class NeededContents {
     /// Returns whether the download of the entry's file content was already requested. That is the case if the
     /// previous reconciliation plan held back this entry, and the content has not changed since.
     boolean wasRequested(Entry entry) {
-        return order.held(entry.id())
+        return backlog.incoming()
+                .held(entry.id())
                 .map(one -> one.change().subject())
                 .filter(before -> before.step() != null
                         && before.entry() != null
@@ -110,7 +102,7 @@ public final class NeededContents {
         if (!(step instanceof Step.Create create)
                 || !(entry.content() instanceof Content.File file)
                 || file.inlineBytes() == 0
-                || backlog.isInOrder(entry.id())
+                || backlog.incoming().isInOrder(entry.id())
                 || retries.isWaiting(RetryKey.of(entry.id()))
                 || fetches.isFull()
                 || contents.inline().get(file.digest()) != null) {
@@ -154,14 +146,11 @@ public final class NeededContents {
     /// have to wait for is not excluded.
     void pauseIfFetched(Content.File content, RetryKey key) {
         if (key instanceof RetryKey.OfEntry(EntryId id)
-                && !backlog.isInOrder(id)
+                && !backlog.incoming().isInOrder(id)
                 && !agreed.orderedKey(id).isPresent()
                 && fetches.joinFetch(content, key)) {
-            retries.pause(key);
-            index.of(id).stream()
-                    .map(IndexRecord::inode)
-                    .filter(file -> !observation.isDiffering(file))
-                    .forEach(backlog.dirty().files()::remove);
+            backlog.incoming().suspend(id, RemoteChange.Suspended.DOWNLOADING);
+            backlog.dropFilesOf(id);
         }
     }
 

@@ -6,8 +6,8 @@ import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.index.FolderIndex;
-import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.IncomingChanges;
 import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.scan.ChangingFiles;
@@ -26,7 +26,7 @@ public final class PlacementProblems {
 
     private final Catalog catalog;
     private final FolderIndex index;
-    private final Backlog backlog;
+    private final IncomingChanges incoming;
     private final StepRetries retries;
     private final PlacingOrder order;
     private final LocalEdits edits;
@@ -34,7 +34,7 @@ public final class PlacementProblems {
     public PlacementProblems(FolderTrees trees, StepRetries retries, PlacingOrder order, ChangingFiles changing) {
         this.catalog = trees.catalog();
         this.index = trees.index();
-        this.backlog = trees.backlog();
+        this.incoming = trees.incoming();
         this.retries = retries;
         this.order = order;
         this.edits = new LocalEdits(catalog, index, trees.observation(), changing);
@@ -56,21 +56,16 @@ public final class PlacementProblems {
                         .anyMatch(key -> retries.isWaiting(key)
                                 && (retries.isExplained(key)
                                         ? retries.refusal(key).isEmpty()
-                                        : !retries.isHopeless(key)));
-    }
-
-    /// Returns whether writing the entry to the folder may fail indefinitely, see [StepRetries#isHopeless].
-    boolean isHopeless(EntryId id) {
-        return retries.isHopeless(RetryKey.of(id));
+                                        : !retries.isFailing(key)));
     }
 
     /// Returns the log index up to which the folder has every commit, with two exceptions: entries that cannot be
-    /// written, and entries that [LocalEdits] skips. Unlike [Backlog#placedIndex], the result must never be used
+    /// written, and entries that [LocalEdits] skips. Unlike `Backlog.placedIndex`, the result must never be used
     /// to decide what is durable, because those entries are missing from the folder.
     public long passableIndex(long handledIndex, Set<EntryId> waiting) {
         long lowest = handledIndex;
         for (EntryId id : waiting) {
-            long before = backlog.indexBefore(id);
+            long before = incoming.indexBefore(id);
             if (before < lowest && refusal(id).isEmpty()) {
                 lowest = edits.isPassable(id) ? lowest : before;
             }
@@ -84,7 +79,7 @@ public final class PlacementProblems {
         return !isAnyRefused()
                 ? List.of()
                 : waiting.stream()
-                        .filter(id -> backlog.indexBefore(id) < logIndex)
+                        .filter(id -> incoming.indexBefore(id) < logIndex)
                         .flatMap(id -> refusal(id).stream())
                         .distinct()
                         .sorted(Comparator.comparing(Problem::path))
@@ -121,7 +116,7 @@ public final class PlacementProblems {
     private Optional<Problem> behindRefusal(EntryId id) {
         return order.blocker(id)
                 .flatMap(this::ownRefusal)
-                .flatMap(cause -> order.held(id)
+                .flatMap(cause -> incoming.held(id)
                         .map(one -> new Problem(
                                 one.change().path(),
                                 cause.reason().startsWith(BEHIND)
@@ -133,21 +128,19 @@ public final class PlacementProblems {
         return RetryKey.all(id, index)
                 .flatMap(key -> retries.refusal(key).stream())
                 .findFirst()
-                .or(() -> backlog.deferred().refusal(id));
+                .or(() -> incoming.deferred().refusal(id));
     }
 
     private boolean isAnyRefused() {
-        return retries.isAnyExplained() || backlog.deferred().isAnyRefused();
+        return retries.isAnyExplained() || incoming.deferred().isAnyRefused();
     }
 
     /// Returns the entries that cannot be written to the folder, followed by the entries that are blocked behind
     /// them.
     public List<Problem> unplaceable(int limit) {
         List<Problem> own = retries.problems(limit);
-        Stream<Problem> behind = isAnyRefused()
-                ? order.held().stream()
-                        .flatMap(one -> behindRefusal(one.change().subject().id()).stream())
-                : Stream.empty();
+        Stream<Problem> behind =
+                isAnyRefused() ? incoming.window().stream().flatMap(id -> behindRefusal(id).stream()) : Stream.empty();
         return Stream.concat(own.stream(), behind).limit(limit).toList();
     }
 

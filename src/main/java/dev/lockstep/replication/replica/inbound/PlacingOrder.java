@@ -17,13 +17,17 @@ import dev.lockstep.replication.reconcile.Reconciler;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.IncomingChanges;
+import dev.lockstep.replication.replica.core.RemoteChange;
+import dev.lockstep.replication.replica.core.RemoteChange.Held;
+import dev.lockstep.replication.replica.core.RemoteChange.Lacking;
+import dev.lockstep.replication.replica.core.RemoteChange.Suspended;
 import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.SlowFiles;
 import dev.lockstep.replication.replica.core.StepRetries;
-import dev.lockstep.replication.replica.inbound.RemoteChanges.Lacking;
 import dev.lockstep.replication.transfer.PeerContents;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -40,28 +44,23 @@ import org.jspecify.annotations.Nullable;
 /// Asks [OrderRules] which steps of a reconciliation plan may change the folder now, and in which order. One such
 /// evaluation is called a pass, and its verdicts are kept until the next evaluation. Only the control loop uses
 /// this class.
-public final class PlacingOrder implements RemoteChanges.Conditions {
+public final class PlacingOrder {
     /// The extra pause before a timer evaluates the ordering rules again. The value is a multiple of the time
     /// that the previous evaluation took.
     private static final int PAUSE = 10;
 
     private final FolderTrees trees;
     private final Backlog backlog;
+    private final IncomingChanges incoming;
     private final FolderIndex index;
     private final StepRetries retries;
     private final LongSupplier clock;
     private final SlowFiles<EntryId> longFiles;
     private final UnplannedChanges<EntryId> unplanned = new UnplannedChanges<>();
 
-    /// The entries that were held back when the ordering rules were last evaluated.
-    private Map<EntryId, HeldEntry> held = new LinkedHashMap<>();
-
-    /// The entries that are blocked by a problem of their own, by path. Other entries in `held` may be waiting
+    /// The entries that are blocked by a problem of their own, by path. Other entries may be waiting
     /// for them.
     private Map<RelativePath, EntryId> causes = new HashMap<>();
-
-    /// All entries that were considered when the ordering rules were last evaluated.
-    private Set<EntryId> seen = Set.of();
 
     private OptionalLong nextNanos = OptionalLong.empty();
 
@@ -69,11 +68,10 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
     /// comparison may still find entries that were committed earlier.
     private OptionalLong comparingSinceNanos = OptionalLong.empty();
 
-    public record HeldEntry(PendingChange<Lacking> change, OrderVerdict.Hold hold) {}
-
     public PlacingOrder(FolderTrees trees, PeerContents peers, StepRetries retries, LongSupplier clock) {
         this.trees = trees;
         this.backlog = trees.backlog();
+        this.incoming = trees.incoming();
         this.index = trees.index();
         this.retries = retries;
         this.clock = clock;
@@ -88,44 +86,30 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
 
     // --- the conditions of a pass ---
 
-    @Override
-    public HoldReason withoutStep(EntryId id) {
+    /// Returns the reason to report if the plan has no step for an entry, and no local change explains that.
+    HoldReason withoutStep(EntryId id) {
         if (retries.isExplained(RetryKey.of(id))) {
             return retries.obstacle(RetryKey.of(id));
         }
-        return retries.isPaused(RetryKey.of(id)) ? HoldReason.FETCHING : unplanned.reason(id);
+        return incoming.is(id, Suspended.DOWNLOADING) ? HoldReason.FETCHING : unplanned.reason(id);
     }
 
-    @Override
-    public boolean isHopeless(EntryId id) {
-        return retries.isHopeless(RetryKey.of(id));
+    boolean isFailing(EntryId id) {
+        return retries.isFailing(RetryKey.of(id));
     }
 
-    @Override
-    public long sinceNanos(EntryId id) {
-        HeldEntry before = held.get(id);
-        return before == null ? clock.getAsLong() : before.change().span().sinceNanos();
-    }
-
-    @Override
-    public boolean isComparing() {
+    /// Returns whether a comparison of the folder index with the catalog is running and began less than 2 s ago.
+    boolean isComparing() {
         return comparingSinceNanos.isPresent()
                 && clock.getAsLong() - comparingSinceNanos.getAsLong() < OrderRules.PATIENCE_NANOS;
     }
 
     // --- the verdicts of the last pass ---
 
-    public Optional<HeldEntry> held(EntryId id) {
-        return Optional.ofNullable(held.get(id));
-    }
-
-    Collection<HeldEntry> held() {
-        return held.values();
-    }
-
     /// Returns the unwritable entry that `id` is waiting for, or empty if there is none.
     Optional<EntryId> blocker(EntryId id) {
-        return held(id).map(one -> one.hold().cause())
+        return incoming.held(id)
+                .map(one -> one.hold().cause())
                 .filter(cause -> cause.reason() == HoldReason.UNWRITABLE || cause.reason() == HoldReason.NO_SPACE)
                 .map(cause -> causes.get(cause.path()))
                 .filter(cause -> !cause.equals(id));
@@ -134,7 +118,8 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
     /// Returns whether the entry is held back by a lasting problem, or is waiting for backlog entries that did
     /// not fit into memory.
     boolean isBlocked(EntryId id) {
-        return held(id).map(one -> one.hold().cause().reason())
+        return incoming.held(id)
+                .map(one -> one.hold().cause().reason())
                 .filter(cause -> !cause.isTemporary() || cause == HoldReason.BACKLOG)
                 .isPresent();
     }
@@ -142,10 +127,10 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
     /// Returns whether the last evaluation of the ordering rules allowed later changes in an ordered directory to
     /// overtake the entry.
     boolean isPassedOver(EntryId id) {
-        return seen.contains(id)
-                && held(id).map(one -> one.hold().cause().reason())
-                        .filter(HoldReason::holdsOthers)
-                        .isEmpty();
+        RemoteChange state = incoming.stateOf(id).orElse(null);
+        return state instanceof Held held
+                ? !held.hold().cause().reason().holdsOthers()
+                : state instanceof RemoteChange.Ready ready && ready.isPassed();
     }
 
     // --- one pass ---
@@ -161,7 +146,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
         private final RemoteChanges changes;
         private final List<PendingChange<Lacking>> pending = new ArrayList<>();
         private final Set<EntryId> described = new HashSet<>();
-        private final Map<EntryId, HeldEntry> nowHeld = new LinkedHashMap<>();
+        private final Map<EntryId, Held> nowHeld = new LinkedHashMap<>();
         private @Nullable OrderPass<Lacking> order;
         private boolean hasDeletion;
 
@@ -217,12 +202,11 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             // The delayed removals of files in a deleted directory matter only to changes in ordered
             // directories. Add those removals to the pending changes only if a change in an ordered directory
             // is pending.
-            Set<EntryId> deleting = backlog.deleted().held();
-            backlog.dirty().entries().stream()
-                    .filter(id -> !deleting.contains(id))
+            incoming.window().stream()
+                    .filter(id -> !incoming.is(id, Suspended.AWAITING_DIRECTORY))
                     .forEach(this::addWithoutStep);
             if (pending.stream().anyMatch(change -> change.ordered().isPresent())) {
-                backlog.dirty().entries().forEach(this::addWithoutStep);
+                incoming.window().forEach(this::addWithoutStep);
             }
             Set<EntryId> slow = slowFiles();
             pending.replaceAll(change -> {
@@ -247,7 +231,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
         }
 
         private void addWithoutStep(EntryId id) {
-            boolean isOfInterest = !id.equals(EntryId.ROOT) && (hasDeletion || !retries.isPaused(RetryKey.of(id)));
+            boolean isOfInterest = !id.equals(EntryId.ROOT) && (hasDeletion || !incoming.is(id, Suspended.DOWNLOADING));
             if (isOfInterest && described.add(id)) {
                 changes.describe(new Lacking(id, changes.entry(id), index.main(id), null))
                         .ifPresent(pending::add);
@@ -259,12 +243,14 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             Map<EntryId, Long> sizes = new HashMap<>();
             for (PendingChange<Lacking> change : pending) {
                 Lacking lacking = change.subject();
-                HeldEntry before = held.get(lacking.id());
+                Held before = incoming.held(lacking.id()).orElse(null);
                 if (lacking.entry() != null
                         && lacking.entry().content() instanceof Content.File file
                         && (lacking.record() == null
                                 || !lacking.record().content().equals(file))) {
-                    if (before != null && (before.hold().reason() == HoldReason.FETCHING || file.inlineBytes() == 0)) {
+                    if (before == null
+                            ? incoming.is(lacking.id(), Suspended.DOWNLOADING)
+                            : before.hold().reason() == HoldReason.FETCHING || file.inlineBytes() == 0) {
                         inProgress.put(lacking.id(), file.sizeBytes());
                     } else if (file.inlineBytes() == 0) {
                         sizes.put(lacking.id(), file.sizeBytes());
@@ -296,7 +282,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
 
         private void hold(OrderPass.Turn<Lacking> turn, OrderVerdict.Hold hold) {
             if (turn.change().kind() != ChangeKind.SKIPPED) {
-                nowHeld.put(turn.change().subject().id(), new HeldEntry(turn.change(), hold));
+                nowHeld.put(turn.change().subject().id(), new Held(turn.change(), hold));
             }
         }
 
@@ -304,10 +290,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
         /// reconciliation step.
         boolean needsAnotherStep(Lacking lacking) {
             IndexRecord record = lacking.step() instanceof Step.OnItem ? index.main(lacking.id()) : null;
-            return lacking.entry() != null
-                    && record != null
-                    && (changes.isMoved(lacking.entry(), record)
-                            || !record.content().equals(lacking.entry().content()));
+            return lacking.entry() != null && record != null && changes.isPending(lacking.entry(), record);
         }
 
         /// Ends the evaluation of the ordering rules, and stores which changes are held back.
@@ -315,11 +298,10 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
         /// @param isQuiet true if the steps that ran have created no directory and freed no name
         /// @return whether another reconciliation plan may be able to run more steps
         boolean end(boolean isQuiet) {
-            held = nowHeld;
-            seen = described;
+            incoming.hold(Collections.unmodifiableMap(nowHeld), described);
             causes = new HashMap<>(changes.deferredHeads());
             Set<EntryId> withoutStep = new HashSet<>();
-            held.forEach((id, one) -> {
+            nowHeld.forEach((id, one) -> {
                 if (one.hold().cause().path().equals(one.change().path())) {
                     causes.put(one.change().path(), id);
                 }
@@ -336,8 +318,7 @@ public final class PlacingOrder implements RemoteChanges.Conditions {
             nextNanos = retryAt.isPresent()
                     ? OptionalLong.of(retryAt.getAsLong() + (PAUSE + 1) * (nowNanos - begunNanos))
                     : retryAt;
-            boolean isComplete =
-                    trees.observation().isComplete() && backlog.deleted().held().isEmpty();
+            boolean isComplete = trees.observation().isComplete() && incoming.awaitingDirectory() == 0;
             return unplanned.update(withoutStep, isComplete, isComplete && isQuiet, nowNanos);
         }
     }

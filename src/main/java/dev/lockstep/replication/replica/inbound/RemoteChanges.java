@@ -27,10 +27,13 @@ import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.ProposedFiles;
 import dev.lockstep.replication.reconcile.Reconciler;
 import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.reconcile.UpToDate;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.CommitPositions;
 import dev.lockstep.replication.replica.core.DeferredEntries;
 import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.RemoteChange;
+import dev.lockstep.replication.replica.core.RemoteChange.Lacking;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,44 +52,15 @@ final class RemoteChanges {
     private final FolderIndex index;
     private final Observation observation;
     private final Reconciler.Plan plan;
-    private final Conditions conditions;
-    private final Map<Inode, Optional<RelativePath>> directories = new HashMap<>();
+    private final PlacingOrder conditions;
+
     private final Map<Inode, Optional<IndexRecord>> directoryRecords = new HashMap<>();
     private final Map<Inode, Boolean> wanted = new HashMap<>();
     private final Map<RelativePath, Optional<DeferredEntries.Deferred>> firstDeferred = new HashMap<>();
     private final Map<RelativePath, EntryId> deferredHeads = new HashMap<>();
     private final long nowNanos;
 
-    /// Provides the facts about an entry that the reconciliation plan does not contain.
-    interface Conditions {
-        /// Returns the reason to report if the reconciliation plan has no step for a pending entry, and no
-        /// local change of the file explains the delay.
-        HoldReason withoutStep(EntryId id);
-
-        /// Returns whether writing the entry may fail indefinitely. Later files do not wait for such an entry.
-        boolean isHopeless(EntryId id);
-
-        /// Returns the time at which an entry began to wait. This is used if the commit that changed the
-        /// entry is unknown.
-        long sinceNanos(EntryId id);
-
-        /// Returns whether a comparison of the folder index with the catalog is running and began less than 2 s
-        /// ago.
-        boolean isComparing();
-    }
-
-    /// The state of one entry in the catalog and in the folder.
-    ///
-    /// @param entry the catalog entry; null if it was deleted
-    /// @param record the index record; null if the folder does not have the entry
-    /// @param step the reconciliation step; null if the plan has no step for the entry
-    record Lacking(
-            EntryId id,
-            @Nullable Entry entry,
-            @Nullable IndexRecord record,
-            @Nullable Step step) {}
-
-    RemoteChanges(FolderTrees trees, Reconciler.Plan plan, Conditions conditions, long nowNanos) {
+    RemoteChanges(FolderTrees trees, Reconciler.Plan plan, PlacingOrder conditions, long nowNanos) {
         this.trees = trees;
         this.backlog = trees.backlog();
         this.index = trees.index();
@@ -119,7 +93,8 @@ final class RemoteChanges {
             return Optional.empty();
         }
         boolean isRemoval = entry == null || lacking.step() instanceof Step.Remove;
-        Optional<RelativePath> here = record == null ? Optional.empty() : localPath(record.diskName());
+        Optional<RelativePath> here =
+                record == null ? Optional.empty() : Optional.ofNullable(observation.path(record.diskName()));
         Optional<RelativePath> path =
                 entry == null || isRemoval ? here : trees.agreed().of(entry);
         if (path.isEmpty()) {
@@ -146,19 +121,12 @@ final class RemoteChanges {
 
     /// Returns whether the entry has a committed change that is not in the folder yet and could delay other
     /// changes. The removal of a directory delays nothing, and is ignored.
-    private boolean isPending(@Nullable Entry entry, @Nullable IndexRecord record) {
+    boolean isPending(@Nullable Entry entry, @Nullable IndexRecord record) {
         if (entry == null || record == null) {
             return entry != null
                     || (record != null && !record.content().isDirectory() && observation.item(record.inode()) != null);
         }
-        return !record.content().equals(entry.content()) || isMoved(entry, record);
-    }
-
-    boolean isMoved(Entry entry, IndexRecord record) {
-        IndexRecord parent = entry.parent().equals(EntryId.ROOT) ? null : index.main(entry.parent());
-        Inode directory = entry.parent().equals(EntryId.ROOT) ? Inode.ROOT : parent == null ? null : parent.inode();
-        return !record.diskName().name().equals(entry.name())
-                || !record.diskName().directory().equals(directory);
+        return !record.content().equals(entry.content()) || !UpToDate.hasPath(record, entry, index::main);
     }
 
     private ChangeKind kind(Lacking lacking, Entry entry) {
@@ -171,13 +139,13 @@ final class RemoteChanges {
         }
         // New local files wait for the ignore rules, so the rules file must not wait for other files.
         boolean isRules = entry.parent().equals(EntryId.ROOT) && entry.name().equals(IgnoreRules.FILE);
-        if (isRules || !backlog.isInOrder(lacking.id()) || conditions.isHopeless(lacking.id())) {
+        if (isRules || !backlog.incoming().isInOrder(lacking.id()) || conditions.isFailing(lacking.id())) {
             return ChangeKind.OTHER;
         }
         if (record == null) {
             return ChangeKind.NEW_FILE;
         }
-        if (isMoved(entry, record)) {
+        if (!UpToDate.hasPath(record, entry, index::main)) {
             return Rotation.is(record.diskName().name(), entry.name()) ? ChangeKind.OTHER : ChangeKind.NEW_FILE;
         }
         return record.content().equals(entry.content()) ? ChangeKind.OTHER : ChangeKind.EDIT;
@@ -232,8 +200,8 @@ final class RemoteChanges {
     private Span span(Lacking lacking, ChangeKind kind) {
         EntryId id = lacking.id();
         Entry entry = lacking.entry();
-        Backlog.Since since = backlog.since(id);
-        CommitPositions.Range range = backlog.positions().of(id, lacking::entry, backlog.handledIndex());
+        RemoteChange.Since since = backlog.incoming().since(id);
+        CommitPositions.Range range = backlog.incoming().range(id, lacking::entry, backlog.handledIndex());
         // A new directory has to be created before the files in it. Ignore later renames of the directory,
         // because their log position would sort the directory after its files.
         Revision last = entry != null && kind == ChangeKind.NEW_DIRECTORY ? entry.revision() : range.last();
@@ -245,10 +213,16 @@ final class RemoteChanges {
                 origin,
                 Completion.inLog(isOutdated ? Revision.NONE : range.first()).min(Completion.inLog(last)),
                 Completion.inLog(last),
-                since == null ? conditions.sinceNanos(id) : since.nanos(),
+                since == null
+                        ? backlog.incoming()
+                                .held(id)
+                                .map(before -> before.change().span().sinceNanos())
+                                .orElse(nowNanos)
+                        : since.nanos(),
                 conditions.isComparing()
                         || (since != null
-                                && backlog.deferred()
+                                && backlog.incoming()
+                                        .deferred()
                                         .before(new DeferredEntries.Position(last, id), origin)
                                         .isPresent()));
     }
@@ -297,7 +271,7 @@ final class RemoteChanges {
     /// Returns a reason to hold back the change if it may have to wait for backlog entries that are not in
     /// memory.
     private Optional<Obstacle> inBacklog(PendingChange<Lacking> change) {
-        DeferredEntries deferred = backlog.deferred();
+        DeferredEntries deferred = backlog.incoming().deferred();
         if (backlog.isComplete() && deferred.isEmpty()) {
             return Optional.empty();
         }
@@ -327,7 +301,7 @@ final class RemoteChanges {
                         && change.ordered().isEmpty()
                         && deferred.isAnyArriving(last.sequence()))
                 || (change.kind() == ChangeKind.NEW_FILE
-                        && backlog.since(change.subject().id()) != null
+                        && backlog.incoming().since(change.subject().id()) != null
                         && deferred.before(position, change.span().origin())
                                 .flatMap(files -> files.get(change.path().parent()))
                                 .isPresent());
@@ -358,15 +332,16 @@ final class RemoteChanges {
                 skipped.add(skipped(
                         change,
                         entry.revision(),
-                        backlog.positions().of(entry.id(), () -> entry, 0).last()));
+                        backlog.incoming().range(entry.id(), () -> entry, 0).last()));
             }
         }
         long first = earliest.values().stream()
                 .mapToLong(change -> change.span().first().sequence())
                 .min()
                 .orElse(Long.MAX_VALUE);
-        for (CommitPositions.Range range :
-                backlog.positions().skippedSince(new Revision(backlog.deferred().isEmpty() ? first : 0, 0))) {
+        for (CommitPositions.Range range : backlog.incoming()
+                .positions()
+                .skippedSince(new Revision(backlog.incoming().deferred().isEmpty() ? first : 0, 0))) {
             earliest.values().forEach(change -> skipped.add(skipped(change, range.first(), range.last())));
         }
         return skipped;
@@ -380,13 +355,5 @@ final class RemoteChanges {
                 new Span(Optional.empty(), Completion.inLog(first), Completion.inLog(last), nowNanos, false),
                 Pace.USUAL,
                 Optional.empty());
-    }
-
-    private Optional<RelativePath> localPath(DiskName diskName) {
-        return directories
-                .computeIfAbsent(
-                        diskName.directory(),
-                        _ -> Optional.ofNullable(observation.path(diskName)).map(RelativePath::parent))
-                .map(directory -> directory.child(diskName.name()));
     }
 }

@@ -12,17 +12,16 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.materialize.StepResult;
 import dev.lockstep.replication.reconcile.Item;
-import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StageTimes;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.observed.FolderRules;
 import java.io.IOException;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +72,7 @@ public final class StepOutcomes {
     /// failed.
     ///
     /// @return whether the step has changed the folder in a way that may enable other steps
-    boolean ended(Step step, StepResult result, DirtySet dirty) {
+    boolean ended(Step step, StepResult result) {
         RetryKey key = RetryKey.of(step);
         switch (result) {
             case StepResult.Done() -> {
@@ -85,11 +84,11 @@ public final class StepOutcomes {
                         && !create.hasTemporaryName()) {
                     // Nothing else depends on a new file or symlink, so reconciliation does not have to run
                     // again.
-                    dirty.entries().remove(create.entry().id());
+                    backlog.incoming().finished(create.entry().id());
                     return false;
                 }
                 if (step instanceof Step.Remove(Item item) && !item.content().isDirectory()) {
-                    dirty.files().remove(item.inode());
+                    backlog.outgoing().finished(item.inode());
                 }
                 if (step instanceof Step.Replace(Item item, Entry _, boolean _)) {
                     noteAppend(item.inode());
@@ -97,10 +96,10 @@ public final class StepOutcomes {
                 } else if (step instanceof Step.Remove(Item item)) {
                     compareOtherNames(item.inode());
                 } else if (step instanceof Step.Exchange(Item item, Item other, var _)) {
-                    follow(item.inode(), dirty.files());
-                    follow(other.inode(), dirty.files());
+                    follow(item.inode());
+                    follow(other.inode());
                 } else if (key instanceof RetryKey.OfFile(Inode moved)) {
-                    follow(moved, dirty.files());
+                    follow(moved);
                 }
                 return true;
             }
@@ -125,17 +124,17 @@ public final class StepOutcomes {
 
     /// Finishes the move of a directory to another disk. The directory has been recreated there, so the original
     /// directory and its files are scheduled for removal.
-    private void follow(Inode moved, Set<Inode> dirty) {
+    private void follow(Inode moved) {
         IndexRecord record = index.record(moved);
         if (record != null && record.isSpare()) {
-            dirty.add(moved);
-            backlog.changedBelow(moved, below -> dirty.add(below.inode()));
+            backlog.outgoing().changed(moved);
+            backlog.changedBelow(moved, below -> backlog.outgoing().changed(below.inode()));
         }
     }
 
     private void placed(Step step) {
         Entry entry = NeededContents.placedEntry(step);
-        Backlog.Since first = entry == null ? null : backlog.since(entry.id());
+        RemoteChange.Since first = entry == null ? null : backlog.incoming().since(entry.id());
         if (entry != null && first != null) {
             times.placed.ended(pathOf(entry.id()), first.nanos());
         }

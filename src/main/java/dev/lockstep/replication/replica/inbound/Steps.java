@@ -16,11 +16,11 @@ import dev.lockstep.replication.order.OrderPass;
 import dev.lockstep.replication.order.PendingChange;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Reconciler;
-import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.AgreedPaths;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.replica.core.TurnTaker;
@@ -28,6 +28,7 @@ import dev.lockstep.replication.scan.observed.Observation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -90,7 +91,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
     @Override
     public void step(long nowNanos) {
         restNanos = Math.min(retries.restNanos(), order.restNanos());
-        backlog.planIf(restNanos == 0 || fetches.isWaitingForPlan());
+        backlog.requestPlanIf(restNanos == 0 || fetches.isWaitingForPlan());
     }
 
     @Override
@@ -100,13 +101,11 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
 
     /// Runs the steps of a reconciliation plan, except the steps that propose changes.
     ///
-    /// @param dirty the entries and files that remain to be reconciled. This method adds the files whose index
-    ///     records have changed, and removes the entries that are complete
     /// @return whether another plan may find more steps
-    public boolean run(Reconciler.Plan plan, DirtySet dirty) {
+    public boolean run(Reconciler.Plan plan) {
         retries.beginPlan();
         isBehind = false;
-        Placing placing = new Placing(order.pass(plan), dirty);
+        Placing placing = new Placing(order.pass(plan));
         plan.steps().forEach(placing::add);
         boolean isAny = placing.run();
         index.write();
@@ -121,7 +120,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
     /// Runs the steps of one reconciliation plan in the order that the ordering rules require.
     private final class Placing {
         private final PlacingOrder.Pass pass;
-        private final DirtySet dirty;
+
         private final NewEntries batch = materializer.created();
 
         /// The removals. They run after all other steps, so that a directory tree can be removed as a whole.
@@ -136,9 +135,8 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         private int writes;
         private boolean isExhausted;
 
-        private Placing(PlacingOrder.Pass pass, DirtySet dirty) {
+        private Placing(PlacingOrder.Pass pass) {
             this.pass = pass;
-            this.dirty = dirty;
         }
 
         private void add(Step step) {
@@ -176,7 +174,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         }
 
         private void runUnordered(Step step) {
-            boolean isDone = !isLeftForNextPlan(step) && Steps.this.run(step, dirty);
+            boolean isDone = !isLeftForNextPlan(step) && Steps.this.run(step);
             if (isDone && step instanceof Step.Create) {
                 countWrite();
             }
@@ -185,8 +183,8 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         }
 
         private boolean run() {
-            for (OrderPass.Turn<RemoteChanges.Lacking> turn : pass.sort(needed::lackOfContent)) {
-                PendingChange<RemoteChanges.Lacking> change = turn.change();
+            for (OrderPass.Turn<RemoteChange.Lacking> turn : pass.sort(needed::lackOfContent)) {
+                PendingChange<RemoteChange.Lacking> change = turn.change();
                 Step step = change.subject().step();
                 if (!pass.admit(turn)) {
                     hold(change);
@@ -200,7 +198,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
             return pass.end(!hasChangedNames && !isBehind) || isAny;
         }
 
-        private void hold(PendingChange<RemoteChanges.Lacking> change) {
+        private void hold(PendingChange<RemoteChange.Lacking> change) {
             Step step = change.subject().step();
             if (step == null || change.has(HoldReason.FETCHING) || change.has(HoldReason.NO_SPACE)) {
                 return;
@@ -220,14 +218,15 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         ///
         /// @return the reason why the entry is still pending. Empty if the entry is complete, or if no other
         ///     change has to wait for the entry
-        private Optional<HoldReason> attempt(Step step, PendingChange<RemoteChanges.Lacking> change) {
+        private Optional<HoldReason> attempt(Step step, PendingChange<RemoteChange.Lacking> change) {
             RetryKey key = RetryKey.of(step);
             Entry entry = NeededContents.placedEntry(step);
             if (step instanceof Step.Remove(Item item)) {
                 removed.add(item.inode());
             }
             if ((entry != null && change.ordered().isEmpty() && needed.fetchAtOnce(step, entry)) || !isDue(step)) {
-                boolean wasChanged = order.held(change.subject().id())
+                boolean wasChanged = backlog.incoming()
+                        .held(change.subject().id())
                         .filter(one -> one.hold().reason() == HoldReason.LOCAL_CHANGE)
                         .isPresent();
                 return pendingFor(
@@ -268,20 +267,20 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
                     reveal();
                 }
                 StepResult result = batch.stage(create);
-                isAny |= !(result instanceof StepResult.Done) && outcomes.ended(step, result, dirty);
+                isAny |= !(result instanceof StepResult.Done) && outcomes.ended(step, result);
                 return result;
             }
             reveal();
             StepResult result =
                     step instanceof Step.Create create ? create(create) : materializer.run((Step.OnItem) step);
-            boolean isFollowed = outcomes.ended(step, result, dirty);
+            boolean isFollowed = outcomes.ended(step, result);
             isAny |= isFollowed;
             hasChangedNames |= isFollowed;
             return result;
         }
 
         private void reveal() {
-            batch.reveal((one, result) -> outcomes.ended(one, result, dirty));
+            batch.reveal((one, result) -> outcomes.ended(one, result));
         }
 
         /// Removes a file or directory tree. Files whose deletion is held back are kept, together with their
@@ -304,26 +303,26 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         }
     }
 
-    private boolean run(Step step, DirtySet dirty) {
+    private boolean run(Step step) {
         return switch (step) {
-            case Step.Create one -> isDue(one) && outcomes.ended(one, create(one), dirty);
-            case Step.RemoveTree tree -> removeTree(tree, dirty);
-            case Step.Rebase(IndexRecord record, Inode instead) -> rebase(record, instead, dirty.files());
+            case Step.Create one -> isDue(one) && outcomes.ended(one, create(one));
+            case Step.RemoveTree tree -> removeTree(tree);
+            case Step.Rebase(IndexRecord record, Inode instead) -> rebase(record, instead);
             case Step.Forget(Inode inode) -> {
                 IndexRecord record = index.record(inode);
                 if (record == null || record.content().isDirectory()) {
-                    backlog.changedBelow(inode, below -> dirty.files().add(below.inode()));
+                    backlog.changedBelow(inode, below -> backlog.outgoing().changed(below.inode()));
                 }
                 observation.removeRecord(inode);
                 if (observation.item(inode) != null) {
                     observation.addSurvivor(inode);
                 }
                 retries.forget(RetryKey.of(inode));
-                dirty.files().add(inode);
+                backlog.outgoing().changed(inode);
                 yield true;
             }
             case Step.Propose _ -> false;
-            case Step.OnItem one -> isDue(one) && outcomes.ended(one, materializer.run(one), dirty);
+            case Step.OnItem one -> isDue(one) && outcomes.ended(one, materializer.run(one));
         };
     }
 
@@ -338,19 +337,19 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         return result;
     }
 
-    private boolean removeTree(Step.RemoveTree tree, DirtySet dirty) {
+    private boolean removeTree(Step.RemoveTree tree) {
         boolean isWhole = tree.files() >= shortcuts.wholeTreeFilesMin()
                 && tree.steps().stream().allMatch(this::isDue);
         List<StepResult> results = isWhole ? materializer.removals().removeWhole(tree) : List.of();
         boolean isAny = false;
         for (int i = 0; i < tree.steps().size(); i++) {
             Step.Remove step = tree.steps().get(i);
-            isAny |= results.isEmpty() ? run(step, dirty) : outcomes.ended(step, results.get(i), dirty);
+            isAny |= results.isEmpty() ? run(step) : outcomes.ended(step, results.get(i));
         }
         return isAny;
     }
 
-    private boolean rebase(IndexRecord record, Inode instead, Set<Inode> dirty) {
+    private boolean rebase(IndexRecord record, Inode instead) {
         Item now = observation.item(record.inode());
         if (instead.equals(record.inode()) && now != null && !now.diskName().equals(record.diskName())) {
             // The file's new name is not committed yet, and another file may already have its old name.
@@ -364,14 +363,14 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
                 missBelow(instead);
                 replacedDirectories++;
                 // The new files in the directory may have become edits.
-                backlog.rest(Set.of());
+                backlog.outgoing().park(Map.of());
             }
             index.replace(instead, record);
             observation.refresh(instead);
-            dirty.add(instead);
+            backlog.outgoing().changed(instead);
         }
         observation.refresh(record.inode());
-        dirty.add(record.inode());
+        backlog.outgoing().changed(record.inode());
         return true;
     }
 
@@ -401,7 +400,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
 
     @Override
     public boolean isFailing(EntryId id) {
-        return retries.isHopeless(RetryKey.of(id));
+        return retries.isFailing(RetryKey.of(id));
     }
 
     @Override
@@ -414,10 +413,6 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         return retries.isExplained(RetryKey.of(id), PlacementProblems.OPEN);
     }
 
-    public boolean isPaused(EntryId id) {
-        return retries.isPaused(RetryKey.of(id));
-    }
-
     /// Starts downloading the files that the last reconciliation plan needed, and discards state that is no
     /// longer required.
     public void endPlan() {
@@ -427,7 +422,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         if (!fetches.isFull()) {
             retries.dropUntried();
         }
-        backlog.endPlan();
+
         observation.dropCommittedSurvivors();
     }
 
@@ -438,7 +433,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         return replacedDirectories;
     }
 
-    boolean isFetching() {
+    public boolean isFetching() {
         return !fetches.isEmpty();
     }
 
@@ -446,7 +441,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         return fetches.isFull();
     }
 
-    public PlacingOrder order() {
+    PlacingOrder order() {
         return order;
     }
 

@@ -9,8 +9,8 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.ProposalRecord;
-import dev.lockstep.replication.reconcile.ProposedFiles;
 import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.OutgoingChanges;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ final class EarlierProposals {
     private final Catalog catalog;
     private final FolderIndex index;
     private final Observation observation;
-    private final ProposedFiles files;
+    private final OutgoingChanges files;
     private final Outcomes records;
     private final Consumer<IndexRecord> changed;
     private final Map<OperationId, ProposalRecord> undecided = new LinkedHashMap<>();
@@ -39,7 +39,7 @@ final class EarlierProposals {
         this.catalog = trees.catalog();
         this.index = trees.index();
         this.observation = trees.observation();
-        this.files = trees.disk().undecided();
+        this.files = trees.outgoing();
         this.records = records;
         this.changed = changed;
     }
@@ -65,7 +65,7 @@ final class EarlierProposals {
                     proposal.changes().stream().anyMatch(part -> !part.agreed().isEmpty());
             if (outcomes.isEmpty() && isAnyAgreed) {
                 undecided.put(proposal.operation(), proposal);
-                proposal.changes().forEach(part -> files.add(part.agreed()));
+                proposal.changes().forEach(part -> files.proposed(part.agreed()));
                 continue;
             }
             for (int i = 0; i < outcomes.size(); i++) {
@@ -102,7 +102,7 @@ final class EarlierProposals {
         undecided.remove(late.operation());
         for (int i = 0; i < late.changes().size(); i++) {
             ProposalRecord.RecordedChange part = late.changes().get(i);
-            files.remove(part.agreed());
+            files.decided(part.agreed());
             Optional<Outcome> outcome = i < outcomes.size() ? Optional.of(outcomes.get(i)) : records.committed(part);
             // Find the deleted files now, but mark them as missing only after the outcome has been recorded.
             // Recording the outcome writes the index records that the marking needs.

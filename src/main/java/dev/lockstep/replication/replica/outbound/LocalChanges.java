@@ -18,8 +18,8 @@ import dev.lockstep.replication.order.PendingChange.Pace;
 import dev.lockstep.replication.order.PendingChange.Place;
 import dev.lockstep.replication.order.PendingChange.Span;
 import dev.lockstep.replication.reconcile.Item;
-import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.OutgoingChanges;
 import dev.lockstep.replication.replica.core.SlowFiles;
 import dev.lockstep.replication.scan.CloseOrder;
 import dev.lockstep.replication.scan.ClosedFile;
@@ -55,7 +55,7 @@ public final class LocalChanges {
     private final FolderIndex index;
     private final Observation observation;
     private final Scans scans;
-    private final Backlog backlog;
+    private final OutgoingChanges outgoing;
     private final CloseOrder order;
     private final OpenProposals proposals;
     private final LinkTargets targets;
@@ -82,7 +82,7 @@ public final class LocalChanges {
         this.index = trees.index();
         this.observation = trees.observation();
         this.scans = scans;
-        this.backlog = trees.backlog();
+        this.outgoing = trees.outgoing();
         this.order = order;
         this.proposals = proposals;
         this.targets = trees.linkTargets();
@@ -125,14 +125,10 @@ public final class LocalChanges {
         private Survey(long nowNanos) {
             this.nowNanos = nowNanos;
             noticed = new HashMap<>();
-            order.waiting(backlog.resting())
+            order.waiting(outgoing.parked())
                     .forEach(file -> closed.merge(file.item().inode(), file, ClosedFile::ofBothNames));
             this.events = new OrderedEvents(order.names(), scans, observation, index, proposals.files());
-            Stream.of(
-                            closed.keySet(),
-                            events.files(),
-                            backlog.resting(),
-                            backlog.dirty().files())
+            Stream.of(closed.keySet(), events.files(), outgoing.parked(), outgoing.toCompare())
                     .forEach(files -> files.forEach(file -> add(file, false)));
             longFiles
                     .among(inProgress, nowNanos)

@@ -112,7 +112,7 @@ public final class OlderDisks implements TurnTaker {
         } else if (outdated != null) {
             boolean wasRead = isJournalRead;
             isJournalRead = outdated.read();
-            trees.backlog().planIf(isJournalRead && !wasRead);
+            trees.backlog().requestPlanIf(isJournalRead && !wasRead);
         } else if (mayRestore()) {
             beginRestore();
         }
@@ -169,6 +169,6 @@ public final class OlderDisks implements TurnTaker {
         isRestoreOrdered = false;
         endRestore();
         guard.endHaltForAge();
-        trees.backlog().planIf(true);
+        trees.backlog().requestPlan();
     }
 }

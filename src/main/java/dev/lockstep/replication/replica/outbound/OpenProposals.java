@@ -3,6 +3,7 @@ package dev.lockstep.replication.replica.outbound;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Invariant;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.Outcome;
@@ -60,6 +61,7 @@ public final class OpenProposals implements TurnTaker {
     private final QueuedChanges queued;
     private final SentProposals sent;
     private final EarlierProposals earlier;
+    private int reverting;
 
     public OpenProposals(
             NodeId node,
@@ -91,7 +93,7 @@ public final class OpenProposals implements TurnTaker {
     }
 
     public ProposedFiles files() {
-        return undecided.files();
+        return trees.outgoing();
     }
 
     public int pending() {
@@ -119,7 +121,8 @@ public final class OpenProposals implements TurnTaker {
     void add(List<Step.ProposedChange> group) {
         if (localChanges.isUndoing()) {
             undecided.open(group);
-            localChanges.undo(group, undecided::undone);
+            reverting += group.size();
+            localChanges.undo(group, this::reverted);
             return;
         }
         List<Step.ProposedChange> complete = new ArrayList<>(group.size());
@@ -138,7 +141,13 @@ public final class OpenProposals implements TurnTaker {
     /// reconciliation replaces the files with the cluster's versions.
     void drop(List<Step.ProposedChange> group) {
         undecided.open(group);
-        localChanges.drop(group, undecided::undone);
+        reverting += group.size();
+        localChanges.drop(group, this::reverted);
+    }
+
+    private void reverted(Step.ProposedChange proposed, Optional<Outcome> outcome) {
+        reverting--;
+        undecided.undone(proposed, outcome);
     }
 
     /// Proposes a change that was not made in the folder, such as a write through the API. The result is empty in
@@ -154,7 +163,7 @@ public final class OpenProposals implements TurnTaker {
                 || contents.lacksLease(change)
                 || paths.stream().anyMatch(path -> !scans.compareWithRecord(path))) {
             requested.decided().complete(Optional.empty());
-            backlog.planIf(true);
+            backlog.requestPlan();
         } else {
             request(change, requested);
         }
@@ -180,8 +189,8 @@ public final class OpenProposals implements TurnTaker {
     @Override
     public void step(long nowNanos) {
         boolean isAllPlanned = !backlog.isPlanDue()
-                && backlog.dirty().files().isEmpty()
-                && backlog.resting().isEmpty();
+                && trees.outgoing().toCompare().isEmpty()
+                && trees.outgoing().parked().isEmpty();
         if (!queued.isEmpty() || !sent.isEmpty() || isAnyEarlier() || copies.isAwaitingSession()) {
             proposer.openSession(earlier::usedSession);
         }
@@ -193,6 +202,12 @@ public final class OpenProposals implements TurnTaker {
         }
         proposer.step(nowNanos, trees.catalog().appliedIndex());
         copies.expire(this::undecidedContents);
+    }
+
+    public void checkInvariants() {
+        long inLog = queued.changes().count() + sent.changes().count();
+        Invariant.check(undecided.size() == inLog + reverting, "the undecided changes are counted", inLog);
+        Invariant.check(files().isEmpty() || pending() > 0, "a proposed file has a proposal", files().names());
     }
 
     private Set<Digest> undecidedContents() {
@@ -253,7 +268,7 @@ public final class OpenProposals implements TurnTaker {
     private void sessionLost() {
         copies.sessionLost();
         queued.withdrawAll();
-        backlog.planIf(true);
+        backlog.requestPlan();
     }
 
     /// Resolves all proposals from earlier sessions. Once a new session is open, each such proposal has either

@@ -198,7 +198,7 @@ public final class ProposalChecks {
         if (agreed == null || !(agreed.content() instanceof Content.File)) {
             return true;
         }
-        backlog.hurry(agreed.id());
+        backlog.load(agreed.id());
         IndexRecord record = index.main(agreed.id());
         return record != null
                 && (record.revision().equals(agreed.revision())

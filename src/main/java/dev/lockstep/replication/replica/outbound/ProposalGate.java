@@ -24,7 +24,10 @@ import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.recovery.FirstTurn;
 import dev.lockstep.replication.scan.CloseOrder;
 import dev.lockstep.replication.scan.ClosedFile;
+import dev.lockstep.replication.scan.LocalChange;
+import dev.lockstep.replication.scan.LocalChange.Held;
 import dev.lockstep.replication.scan.observed.Observation;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -37,7 +40,6 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which local changes are passed to [OpenProposals]. Every local change goes through this class. It
@@ -74,7 +76,6 @@ public final class ProposalGate implements TurnTaker {
     /// The result of [#select], kept until [#propose] is called; null at all other times.
     private @Nullable Selection selection;
 
-    private List<ProposalRound.HeldChange> held = List.of();
     private OptionalLong nextNanos = OptionalLong.empty();
     private boolean isCrowded;
     private long wastedNanos;
@@ -87,9 +88,9 @@ public final class ProposalGate implements TurnTaker {
         private final LocalChanges.Survey survey;
 
         /// The new files that are held back. Reconciliation skips them entirely.
-        private final Set<Inode> resting = new HashSet<>();
+        private final Map<Inode, Held> parked = new HashMap<>();
 
-        /// The other files that are held back, besides the new files in `resting`. Reconciliation postpones
+        /// The other files that are held back, besides the new files in `parked`. Reconciliation postpones
         /// their renames and deletions, see [Reconciler.Scope].
         private final Set<Inode> held = new HashSet<>();
 
@@ -129,7 +130,7 @@ public final class ProposalGate implements TurnTaker {
     public void step(long nowNanos) {
         if (restNanos(nowNanos) == 0) {
             nextNanos = OptionalLong.empty();
-            backlog.planIf(true);
+            backlog.requestPlan();
         }
     }
 
@@ -147,17 +148,14 @@ public final class ProposalGate implements TurnTaker {
         return wastedNanos;
     }
 
-    /// Returns the local changes that are currently held back, in order.
-    public Stream<ProposalRound.HeldChange> held() {
-        return held.stream().filter(one -> one.change().kind() != ChangeKind.SKIPPED);
-    }
-
     /// Lets the changes of the ordered directory with the most held-back changes proceed one by one until the scan is
     /// complete. Call this if the changes that belong together do not fit into memory.
     ///
     /// @return false if there is no such directory, or if its changes are split already
     public boolean splitLargestBatch() {
-        return held()
+        return trees
+                .outgoing()
+                .held()
                 .flatMap(one -> one.change().ordered().stream())
                 .collect(Collectors.groupingBy(directory -> directory, TreeMap::new, Collectors.counting()))
                 .entrySet()
@@ -195,7 +193,7 @@ public final class ProposalGate implements TurnTaker {
         // Move the oldest delayed file of each directory to the head of the copy queue. A directory with few
         // changes then does not wait for a bulk copy elsewhere.
         overdue.sequencedValues().reversed().forEach(proposals.copies()::hurry);
-        backlog.rest(next.resting);
+        trees.outgoing().park(next.parked);
         isCrowded = fresh >= CROWD;
         next.tookNanos = times.nowNanos() - nowNanos;
         selection = next;
@@ -219,12 +217,14 @@ public final class ProposalGate implements TurnTaker {
             if (file == null && change.ordered().isPresent() && !proposals.isFull()) {
                 // If very many files are missing, one reconciliation plan covers only some of them. Make sure
                 // that the next plan covers this file.
-                backlog.dirty().files().add(change.subject());
+                trees.outgoing().changed(change.subject());
             }
         } else if (file == null || !keepCopying(file)) {
-            boolean isResting =
-                    file != null && file.isNew() && file.item().isRead() && change.kind() == ChangeKind.NEW_FILE;
-            (isResting ? next.resting : next.held).add(change.subject());
+            if (file != null && file.isNew() && file.item().isRead() && change.kind() == ChangeKind.NEW_FILE) {
+                next.parked.put(change.subject(), new Held(change, hold, LocalChange.Wakeup.ORDER));
+            } else {
+                next.held.add(change.subject());
+            }
         }
     }
 
@@ -338,19 +338,20 @@ public final class ProposalGate implements TurnTaker {
 
     /// Remembers the changes that are held back, and schedules their next check.
     private void followUp(ProposalRound round, Selection selected, boolean isFinal, long begunNanos) {
-        held = round.held();
+        Map<Inode, Held> verdicts = new HashMap<>();
         Set<Inode> withoutStep = new HashSet<>();
         boolean isAnyUnconfirmed = false;
         int unscanned = 0;
-        for (ProposalRound.HeldChange one : held) {
+        for (Held one : round.held()) {
             Inode file = one.change().subject();
+            verdicts.put(file, one);
             HoldReason cause = one.hold().cause().reason();
             isAnyUnconfirmed |= cause == HoldReason.UNCONFIRMED;
             unscanned +=
                     cause == HoldReason.UNSCANNED || cause == HoldReason.UNCONFIRMED || cause == HoldReason.NOT_PLANNED
                             ? 1
                             : 0;
-            boolean wasLeftOut = selected.resting.contains(file) || selected.held.contains(file);
+            boolean wasLeftOut = selected.parked.containsKey(file) || selected.held.contains(file);
             if (cause.meansNoStep()
                     && !wasLeftOut
                     && (one.change().has(HoldReason.NOT_PLANNED) || one.change().has(HoldReason.STUCK))) {
@@ -363,7 +364,9 @@ public final class ProposalGate implements TurnTaker {
                 order.hurry(one.change().path());
             }
         }
-        backlog.planIf(
+        verdicts.remove(LocalChanges.NO_FILE);
+        trees.outgoing().hold(verdicts);
+        backlog.requestPlanIf(
                 unplanned.update(withoutStep, observation.isComplete(), isFinal && !isAnyUnconfirmed, begunNanos));
         long nowNanos = times.nowNanos();
         wastedNanos = unscanned < CROWD / 4
@@ -372,7 +375,7 @@ public final class ProposalGate implements TurnTaker {
                         * unscanned
                         / Math.max(unscanned, round.pending().size());
         long waitNanos = Math.min(PASS_NANOS_MAX, round.retryAt().orElse(nowNanos + PASS_NANOS_MAX) - nowNanos);
-        nextNanos = held.isEmpty()
+        nextNanos = round.held().isEmpty()
                 ? OptionalLong.empty()
                 : OptionalLong.of(nowNanos + waitNanos + PAUSE * (selected.tookNanos + nowNanos - begunNanos));
     }

@@ -8,6 +8,8 @@ import dev.lockstep.replication.order.OrderVerdict;
 import dev.lockstep.replication.order.PendingChange;
 import dev.lockstep.replication.order.PendingChange.ChangeKind;
 import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.scan.LocalChange;
+import dev.lockstep.replication.scan.LocalChange.Held;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,14 +28,12 @@ import java.util.stream.Stream;
 /// @param pending the changes that are held back or are being proposed now
 /// @param isQuiet true if nothing is proposed that another change could depend on
 /// @param retryAt see [OrderPass#retryAt]
-public record ProposalRound(
+record ProposalRound(
         List<List<Step.ProposedChange>> groups,
-        List<HeldChange> held,
+        List<Held> held,
         List<PendingChange<Inode>> pending,
         boolean isQuiet,
         OptionalLong retryAt) {
-
-    public record HeldChange(PendingChange<Inode> change, OrderVerdict.Hold hold) {}
 
     static OrderPass<Inode> pass(List<PendingChange<Inode>> changes, long nowNanos) {
         return new OrderPass<>(changes, reason -> reason != HoldReason.STUCK, nowNanos);
@@ -51,7 +51,7 @@ public record ProposalRound(
         while (true) {
             OrderPass<Inode> pass = pass(facts, nowNanos);
             List<OrderPass.Turn<Inode>> sent = new ArrayList<>();
-            List<HeldChange> held = new ArrayList<>();
+            List<Held> held = new ArrayList<>();
             Map<Inode, Obstacle> more = decide(pass, sent, held);
             Lineup.Arranged result = lineup.arrange(sent);
             sent.stream()
@@ -71,7 +71,7 @@ public record ProposalRound(
                                         proposed.stream(),
                                         held.stream()
                                                 .filter(one -> one.hold().reason() != HoldReason.STUCK)
-                                                .map(HeldChange::change))
+                                                .map(Held::change))
                                 .toList(),
                         proposed.stream().allMatch(change -> change.kind() == ChangeKind.OPEN_FILE),
                         pass.retryAt());
@@ -86,7 +86,7 @@ public record ProposalRound(
     /// @return the files that are held back although earlier changes of their [OrderPass.Batch] were allowed,
     ///     each with the cause. These files are waiting for a file outside their ordered directory
     private static Map<Inode, Obstacle> decide(
-            OrderPass<Inode> pass, List<OrderPass.Turn<Inode>> sent, List<HeldChange> held) {
+            OrderPass<Inode> pass, List<OrderPass.Turn<Inode>> sent, List<Held> held) {
         Set<OrderPass.Batch> begun = new HashSet<>();
         Map<Inode, Obstacle> splitting = new HashMap<>();
         for (OrderPass.Turn<Inode> turn : pass.turns()) {
@@ -96,7 +96,7 @@ public record ProposalRound(
                 turn.batch().ifPresent(begun::add);
                 continue;
             }
-            held.add(new HeldChange(change, hold));
+            held.add(new Held(change, hold, LocalChange.Wakeup.PLAN));
             boolean isBrief = hold.reason() == HoldReason.EARLIER_FILE || hold.reason() == HoldReason.UNSCANNED;
             if (isBrief
                     && change.obstacle().isEmpty()

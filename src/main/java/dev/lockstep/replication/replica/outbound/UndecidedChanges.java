@@ -8,7 +8,6 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.ProposalRecord;
 import dev.lockstep.replication.materialize.Locations;
-import dev.lockstep.replication.reconcile.ProposedFiles;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
@@ -27,7 +26,7 @@ final class UndecidedChanges {
     private final FolderIndex index;
     private final Locations locations;
     private final Backlog backlog;
-    private final ProposedFiles files;
+
     private final Scans scans;
     private final StageTimes times;
     private final Outcomes records;
@@ -41,7 +40,7 @@ final class UndecidedChanges {
         this.index = trees.index();
         this.locations = trees.locations();
         this.backlog = trees.backlog();
-        this.files = trees.disk().undecided();
+
         this.scans = scans;
         this.times = times;
         this.records = records;
@@ -49,10 +48,6 @@ final class UndecidedChanges {
 
     int size() {
         return pending;
-    }
-
-    ProposedFiles files() {
-        return files;
     }
 
     void addRequest(Step.ProposedChange proposed, Requested requested) {
@@ -100,7 +95,7 @@ final class UndecidedChanges {
 
     void open(List<Step.ProposedChange> group) {
         for (Step.ProposedChange proposed : group) {
-            files.add(proposed.agreed());
+            backlog.outgoing().proposed(proposed.agreed());
             if (Outcomes.kind(proposed.change()) == ProposalRecord.Effect.DELETE) {
                 proposed.agreed().forEach(backlog::deleting);
             }
@@ -121,6 +116,7 @@ final class UndecidedChanges {
     void refuse(Step.ProposedChange proposed) {
         String reason = "the path is too long to be replicated";
         close(proposed);
+        proposed.agreed().forEach(agreed -> backlog.outgoing().finished(agreed.inode()));
         Requested request = requests.remove(proposed);
         if (request != null) {
             request.decided().complete(Optional.of(new Outcome.Refused(reason)));
@@ -147,7 +143,7 @@ final class UndecidedChanges {
     }
 
     private void close(Step.ProposedChange proposed) {
-        files.remove(proposed.agreed());
+        backlog.outgoing().decided(proposed.agreed());
         proposed.agreed().forEach(agreed -> times.takeProposed(agreed.inode(), 0));
         pending--;
     }

@@ -26,7 +26,7 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.SpillingSet;
 import dev.lockstep.replication.materialize.Locations;
 import dev.lockstep.replication.reconcile.Item;
-import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
+import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.ClusterLink;
 import dev.lockstep.replication.replica.core.FolderStores;
 import dev.lockstep.replication.replica.core.FolderTrees;
@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -159,9 +160,9 @@ public final class AfterPowerLoss {
     /// take minutes, and the control loop has to stay responsive during that time.
     ///
     /// @return whether files are still being examined, in which case [#settle] must not be called yet
-    boolean readInBackground(DirtySet dirty, Background background) {
+    boolean readInBackground(Backlog backlog, Background background) {
         List<Doubtful> unread = new ArrayList<>();
-        for (Inode inode : isReading ? Set.<Inode>of() : dirty.files()) {
+        for (Inode inode : isReading ? Set.<Inode>of() : backlog.outgoing().toCompare()) {
             Item item = observation.item(inode);
             RelativePath path = item == null || !isDoubtful(item) ? null : locations.path(item.diskName());
             // Each file is examined only once. Otherwise a program that keeps writing could delay recovery
@@ -220,7 +221,7 @@ public final class AfterPowerLoss {
         IndexRecord base = file.base();
         Optional<HistoryRecord> revision = provenRevision(item, file.path());
         boolean isNamed = waiting.hasName(item) && (base == null || !isMovedAway(base, file));
-        if (base == null ? isUncommittedNewFile(file) : isEdit(item, base, revision)) {
+        if (base == null ? isUncommittedNewFile(file) : isEdit(file, base, revision)) {
             return new Diagnosis(base, revision, Fate.EDIT, isNamed);
         }
         boolean isUnknown = base != null && revision.isEmpty() && isWorthKeeping(item, base, file.path());
@@ -240,10 +241,13 @@ public final class AfterPowerLoss {
     /// Returns whether the revision may be the commit of a change that was still waiting at the last checkpoint.
     private boolean isCommitOf(Item item, HistoryRecord revision) {
         return revision.revision().logIndex() > loss.syncedIndex()
-                && (revision.by().node().equals(self)
-                        || revision.state()
-                                .filter(state -> state.content().equals(item.content()))
-                                .isPresent());
+                && (revision.by().node().equals(self) || isContentOf(revision, item));
+    }
+
+    private static boolean isContentOf(HistoryRecord revision, Item item) {
+        return revision.state()
+                .filter(state -> state.content().equals(item.content()))
+                .isPresent();
     }
 
     /// Returns whether the power loss has undone a rename that this node made to follow a commit. The file is
@@ -270,10 +274,15 @@ public final class AfterPowerLoss {
     /// with a log file. The content is then an edit if a checkpoint had already made the program's earlier writes
     /// durable. Restoring the catalog's version would discard those writes. A file that is empty or matches a
     /// revision is still treated as damaged.
-    private boolean isEdit(Item item, IndexRecord base, Optional<HistoryRecord> revision) {
+    private boolean isEdit(Doubtful file, IndexRecord base, Optional<HistoryRecord> revision) {
+        Item item = file.item();
 
         return waiting.hasContent(item)
-                ? revision.filter(one -> isCommitOf(item, one)).isEmpty()
+                ? Stream.concat(
+                                revision.stream(),
+                                revisions(base.id(), file.path(), item.stamp()).stream()
+                                        .filter(one -> isContentOf(one, item)))
+                        .noneMatch(one -> isCommitOf(item, one))
                 : revision.isEmpty() && item.stamp().sizeBytes() > 0 && waiting.hasRewritten(item, base);
     }
 
@@ -290,15 +299,15 @@ public final class AfterPowerLoss {
     ///
     /// Any other file may have been damaged. Its index record is updated according to its [Diagnosis]. Files that
     /// the power loss cannot have affected keep their index records, and their differences are proposed as usual.
-    void settle(DirtySet dirty) {
+    void settle(Backlog backlog) {
         // The children of a missing directory are added to this queue, because they are missing, too.
-        Deque<Inode> files = new ArrayDeque<>(dirty.files());
+        Deque<Inode> files = new ArrayDeque<>(backlog.outgoing().toCompare());
         while (!files.isEmpty()) {
             Inode inode = files.removeFirst();
             Item item = observation.item(inode);
             IndexRecord record = index.record(inode);
             if (record != null) {
-                dirty.entries().add(record.id());
+                backlog.incoming().changed(record.id());
             }
             if (item != null && observation.isDiffering(inode)) {
                 present.add(inode);
@@ -585,7 +594,8 @@ public final class AfterPowerLoss {
         return !item.content().equals(base.content())
                 && switch (item.content()) {
                     case Content.File file -> file.sizeBytes() > 0;
-                    case Content.Symlink link -> !isRevision(link, base.id(), path, item.stamp());
+                    case Content.Symlink _ ->
+                        revisions(base.id(), path, item.stamp()).stream().noneMatch(one -> isContentOf(one, item));
                     case Content.Directory() -> false;
                 };
     }
@@ -616,13 +626,6 @@ public final class AfterPowerLoss {
                             + " keeping it as a conflict copy");
             return false;
         }
-    }
-
-    private boolean isRevision(Content.Symlink link, EntryId id, RelativePath path, Stamp stamp) {
-        return revisions(id, path, stamp).stream()
-                .anyMatch(revision -> revision.state()
-                        .filter(state -> state.content().equals(link))
-                        .isPresent());
     }
 
     // --- revisions ---

@@ -64,4 +64,8 @@ public final class FirstTurn {
         }
         return 0;
     }
+
+    public boolean hasBegun() {
+        return hasBegun;
+    }
 }

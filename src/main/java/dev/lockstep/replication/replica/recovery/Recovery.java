@@ -1,7 +1,7 @@
 package dev.lockstep.replication.replica.recovery;
 
 import dev.lockstep.base.model.EntryId;
-import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
+import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.compare.Background;
@@ -39,7 +39,7 @@ public final class Recovery implements TurnTaker {
     private final StampProof proof;
     private final Scans scans;
     private final Background background;
-    private final DirtySet dirty;
+    private final Backlog backlog;
     /// The entries that still have to be restored after a power loss.
     private final Set<EntryId> damaged = new HashSet<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -54,13 +54,13 @@ public final class Recovery implements TurnTaker {
             StampProof proof,
             Scans scans,
             Background background,
-            DirtySet dirty) {
+            Backlog backlog) {
         this.leftovers = leftovers;
         this.repairs = repairs;
         this.proof = proof;
         this.scans = scans;
         this.background = background;
-        this.dirty = dirty;
+        this.backlog = backlog;
     }
 
     /// Chooses the kind of recovery according to how the previous run ended. Call this before the control loop
@@ -116,7 +116,7 @@ public final class Recovery implements TurnTaker {
         leftovers.settleDisks(afterPowerLoss);
         leftovers.doubtful().step();
         if (!isRepaired && isDone()) {
-            if (damaged.retainAll(dirty.entries())) {
+            if (damaged.retainAll(backlog.incoming().window())) {
                 endsNanos = nowNanos + NANOS_MAX;
             } else if (nowNanos - endsNanos >= 0) {
                 damaged.clear();
@@ -137,10 +137,10 @@ public final class Recovery implements TurnTaker {
     /// @return false while files are still being examined. Reconciliation must not run during that time
     public boolean markDamaged(boolean isScanned, long nowNanos) {
         AfterPowerLoss loss = Objects.requireNonNull(afterPowerLoss);
-        if (loss.readInBackground(dirty, background)) {
+        if (loss.readInBackground(backlog, background)) {
             return false;
         }
-        loss.settle(dirty);
+        loss.settle(backlog);
         if (!isScanned) {
             loss.endBatch();
             endsNanos = nowNanos + NANOS_MAX;
@@ -151,7 +151,7 @@ public final class Recovery implements TurnTaker {
         if (scans.size() == 0 || nowNanos - endsNanos > 0) {
             loss.restoreBeginnings();
             loss.end();
-            damaged.addAll(dirty.entries());
+            damaged.addAll(backlog.incoming().window());
             // A file without a catalog entry uses the id of the root directory as a placeholder.
             damaged.remove(EntryId.ROOT);
             endsNanos = nowNanos + NANOS_MAX;

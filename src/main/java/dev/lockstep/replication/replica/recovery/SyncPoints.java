@@ -291,7 +291,8 @@ public final class SyncPoints implements TurnTaker {
             // file contents that are already in the folder.
             try {
                 if (contents.inline().placedIn(digest) != null
-                        || (!waiting.contains(digest) && backlog.deferred().isEmpty())) {
+                        || (!waiting.contains(digest)
+                                && backlog.incoming().deferred().isEmpty())) {
                     contents.staged().drop(digest);
                 }
             } catch (IOException leftBehind) {

@@ -1,7 +1,7 @@
 package dev.lockstep.replication.scan.observed;
 
-import java.util.List;
 import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Invariant;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.DiskName;
@@ -17,9 +17,11 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The state of the folder according to the latest scans. The state is represented as the folder index plus the
@@ -32,7 +34,7 @@ public final class Observation implements Disk {
     private static final int CHANGE_BYTES = 1400;
 
     private final FolderIndex index;
-    private final Set<Inode> dirty;
+    private final Consumer<Inode> changed;
     private final HeapBounds bounds;
     private final Map<Inode, Item> differing = new HashMap<>();
     private final Map<DiskName, Inode> names = new HashMap<>();
@@ -53,10 +55,10 @@ public final class Observation implements Disk {
     private long heapBytes;
     private long changes;
 
-    /// @param dirty receives every file that may differ from the folder index or the catalog
-    public Observation(FolderIndex index, Set<Inode> dirty, HeapBounds bounds) {
+    /// @param changed receives every file that may differ from the folder index or the catalog
+    public Observation(FolderIndex index, Consumer<Inode> changed, HeapBounds bounds) {
         this.index = index;
-        this.dirty = dirty;
+        this.changed = changed;
         this.bounds = bounds;
         this.missing = bounds.inodes();
     }
@@ -172,6 +174,16 @@ public final class Observation implements Disk {
         return heapBytes;
     }
 
+    public void checkInvariants() {
+        Invariant.check(
+                heapBytes
+                        == differing.values().stream()
+                                .mapToLong(Observation::heapBytes)
+                                .sum(),
+                "the changed files are counted",
+                heapBytes);
+    }
+
     private static int heapBytes(Item item) {
         return CHANGE_BYTES + IndexRecord.variableHeapBytes(item.diskName(), item.content(), item.attributes());
     }
@@ -193,7 +205,8 @@ public final class Observation implements Disk {
     }
 
     /// Returns the files in a directory that are new or differ from their index record.
-    public List<Inode> differingIn(Inode directory) { return List.copyOf(byDirectory.getOrDefault(directory, Set.of()));
+    public List<Inode> differingIn(Inode directory) {
+        return List.copyOf(byDirectory.getOrDefault(directory, Set.of()));
     }
 
     public boolean isRecordedDirectory(Inode inode) {
@@ -310,7 +323,7 @@ public final class Observation implements Disk {
             byDirectory
                     .computeIfAbsent(item.diskName().directory(), _ -> new LinkedHashSet<>())
                     .add(item.inode());
-            dirty.add(item.inode());
+            changed.accept(item.inode());
         } else if (before == null || !before.inode().equals(item.inode())) {
             // The index may have mapped this name to another file in the meantime, so restore the mapping.
             index.put(record);
@@ -349,7 +362,7 @@ public final class Observation implements Disk {
         if (forget(inode) || index.record(inode) != null) {
             changes++;
             hasMissed |= missing.add(inode);
-            dirty.add(inode);
+            changed.accept(inode);
         }
     }
 

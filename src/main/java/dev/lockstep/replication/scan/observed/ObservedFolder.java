@@ -1,10 +1,13 @@
 package dev.lockstep.replication.scan.observed;
 
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.reconcile.ProposedFiles;
-import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// The folder as the control loop sees it, together with the rules that a scan applies to its files.
 ///
@@ -19,16 +22,12 @@ public record ObservedFolder(
         DeletionGuard guard,
         ProposedFiles undecided) {
 
-    /// @param dirty receives each file whose scanned state changes
-    public static ObservedFolder of(
-            FolderRoot root, FolderIndex index, Owners owners, DirtySet dirty, HeapBounds bounds) {
-        return new ObservedFolder(
-                root,
-                index,
-                new Observation(index, dirty.files(), bounds),
-                owners,
-                new FolderRules(root),
-                new DeletionGuard(root, index),
-                new ProposedFiles());
+    /// Returns null if the path does not exist or cannot be read. The scan of the path reports such an error.
+    public @Nullable Stamp stat(RelativePath path) {
+        try {
+            return root.stat(path);
+        } catch (IOException unreadable) {
+            return null;
+        }
     }
 }

@@ -1,0 +1,242 @@
+package dev.lockstep.replication.replica.core;
+
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.OperationId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.Applied;
+import dev.lockstep.replication.replica.core.CommitPositions.Range;
+import dev.lockstep.replication.replica.core.DeferredEntries.Deferred;
+import dev.lockstep.replication.replica.core.RemoteChange.Held;
+import dev.lockstep.replication.replica.core.RemoteChange.Since;
+import dev.lockstep.replication.replica.core.RemoteChange.Suspended;
+import dev.lockstep.replication.scan.observed.HeapBounds;
+import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Owns the state of each [RemoteChange]. A limited number of entries is kept in memory, and is called the window.
+/// The others are [DeferredEntries]. Only the control loop uses this class.
+public final class IncomingChanges {
+    private static final RemoteChange READY = new RemoteChange.Ready(false);
+    private static final RemoteChange PASSED = new RemoteChange.Ready(true);
+
+    private final NavigableMap<EntryId, Pending> window = new TreeMap<>();
+    private final int windowMax;
+    private final DeferredEntries deferred;
+    private final CommitPositions positions = new CommitPositions();
+    private int awaitingDirectory;
+    /// Whether the backlog has outgrown the window, and still has entries from a full comparison with the catalog.
+    private boolean hasOverflowed;
+
+    /// `since` and `range` are null while the commits of the entry are unknown.
+    private static final class Pending {
+        private RemoteChange state = READY;
+        private @Nullable Since since;
+        private @Nullable Range range;
+    }
+
+    IncomingChanges(HeapBounds bounds) {
+        this.windowMax = bounds.filesMax();
+        this.deferred = new DeferredEntries(bounds.workspace(), windowMax);
+    }
+
+    // --- transitions ---
+
+    /// @param isComplete see [Backlog#isComplete]
+    void committed(Applied commit, boolean isComplete, long nowNanos) {
+        Since now = new Since(commit.logIndex(), nowNanos, commit.operation().map(OperationId::node));
+        Map<EntryId, Revision> deletions = CommitPositions.deletions(commit);
+        for (EntryId id : commit.touched()) {
+            Pending before = window.get(id);
+            boolean wasDeferred = load(id);
+            Pending entry = record(id);
+            entry.range = positions.after(
+                    commit,
+                    id,
+                    deletions,
+                    before == null ? null : before.range,
+                    isComplete && before == null && !wasDeferred);
+            entry.since = wasDeferred || entry.since != null ? entry.since : now;
+        }
+    }
+
+    /// The entry may differ from the folder for another reason than a commit.
+    public void changed(EntryId id) {
+        var _ = record(id);
+    }
+
+    /// A plan has compared the entries that are not suspended, and those in `left` still differ.
+    void compared(Set<EntryId> left) {
+        window.entrySet().removeIf(one -> !(one.getValue().state instanceof Suspended) && !left.contains(one.getKey()));
+        left.forEach(this::changed);
+    }
+
+    /// Replaces the verdicts of the previous plan.
+    ///
+    /// @param considered all entries that the ordering rules were asked about
+    public void hold(Map<EntryId, RemoteChange> verdicts, Set<EntryId> considered) {
+        window.forEach((id, entry) -> {
+            if (!(entry.state instanceof Suspended)) {
+                entry.state = verdicts.getOrDefault(id, considered.contains(id) ? PASSED : READY);
+            }
+        });
+        hasOverflowed = size() > windowMax
+                || (hasOverflowed
+                        && (!deferred.isEmpty() || window.values().stream().anyMatch(one -> one.since == null)));
+    }
+
+    public void suspend(EntryId id, Suspended reason) {
+        set(record(id), reason);
+    }
+
+    /// Returns false if the entry was not suspended for this reason.
+    boolean resume(EntryId id, Suspended reason) {
+        boolean isSuspended = is(id, reason);
+        if (isSuspended) {
+            set(record(id), READY);
+        }
+        return isSuspended;
+    }
+
+    /// Nothing is left to write for the entry.
+    public void finished(EntryId id) {
+        Pending entry = window.remove(id);
+        if (entry != null) {
+            set(entry, READY);
+        }
+    }
+
+    /// Moves an entry to disk until its turn, see [DeferredEntries#addPending].
+    public void defer(Deferred entry, Optional<RelativePath> directory) {
+        finished(entry.id());
+        deferred.addPending(entry, directory);
+    }
+
+    /// Moves an entry that cannot be written now to disk, until the next pass over the deferred entries.
+    public void deferBlocked(Deferred entry) {
+        finished(entry.id());
+        deferred.add(entry);
+    }
+
+    /// Moves an entry from disk into the window. Returns false if it was not deferred.
+    boolean load(EntryId id) {
+        Deferred entry = deferred.remove(id);
+        if (entry != null) {
+            load(entry);
+        }
+        return entry != null;
+    }
+
+    void load(Deferred entry) {
+        Pending pending = record(entry.id());
+        pending.since = entry.since().orElse(null);
+        pending.range = pending.range != null
+                ? pending.range
+                : new Range(new Revision(entry.logIndex(), 0), entry.position().revision(), 0);
+    }
+
+    private Pending record(EntryId id) {
+        return window.computeIfAbsent(id, _ -> new Pending());
+    }
+
+    private void set(Pending entry, RemoteChange state) {
+        awaitingDirectory -= entry.state == Suspended.AWAITING_DIRECTORY ? 1 : 0;
+        awaitingDirectory += state == Suspended.AWAITING_DIRECTORY ? 1 : 0;
+        entry.state = state;
+    }
+
+    // --- queries ---
+
+    public Optional<RemoteChange> stateOf(EntryId id) {
+        Pending entry = window.get(id);
+        return Optional.ofNullable(entry == null ? deferred.get(id) : entry.state);
+    }
+
+    public Optional<Held> held(EntryId id) {
+        Pending entry = window.get(id);
+        return entry != null && entry.state instanceof Held held ? Optional.of(held) : Optional.empty();
+    }
+
+    public boolean is(EntryId id, Suspended reason) {
+        Pending entry = window.get(id);
+        return entry != null && entry.state == reason;
+    }
+
+    public Set<EntryId> window() {
+        return Collections.unmodifiableSet(window.keySet());
+    }
+
+    public NavigableSet<EntryId> inState(Predicate<RemoteChange> isWanted) {
+        return window.entrySet().stream()
+                .filter(one -> isWanted.test(one.getValue().state))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    public int awaitingDirectory() {
+        return awaitingDirectory;
+    }
+
+    public DeferredEntries deferred() {
+        return deferred;
+    }
+
+    public CommitPositions positions() {
+        return positions;
+    }
+
+    /// Returns the number of entries, both in memory and on disk.
+    public long size() {
+        return window.size() + deferred.size();
+    }
+
+    public boolean contains(EntryId id) {
+        return stateOf(id).isPresent();
+    }
+
+    public @Nullable Since since(EntryId id) {
+        Pending entry = window.get(id);
+        return entry == null ? null : entry.since;
+    }
+
+    /// Returns the last log index at which the folder's copy of the entry was up to date; 0 if that is unknown.
+    public long indexBefore(EntryId id) {
+        Since first = since(id);
+        // A file without a catalog entry uses the id of the root directory as a placeholder.
+        return id.equals(EntryId.ROOT) ? Long.MAX_VALUE : first == null ? 0 : first.logIndex() - 1;
+    }
+
+    /// Returns the log positions of the entry's pending changes. They are estimated if its commits are unknown.
+    ///
+    /// @param entry supplies the catalog entry for the estimate; supplies null if the entry was deleted
+    public Range range(EntryId id, Supplier<@Nullable Entry> entry, long handledIndex) {
+        Pending pending = Objects.requireNonNullElseGet(window.get(id), Pending::new);
+        if (pending.range == null) {
+            Entry now = entry.get();
+            pending.range = new Range(
+                    Revision.NONE,
+                    now == null ? CommitPositions.deletedBy(handledIndex) : CommitPositions.estimate(now),
+                    0);
+        }
+        return pending.range;
+    }
+
+    /// Returns whether the entry has to be written to the folder in commit order. The only exception is an entry that a
+    /// full comparison with the catalog has found, if the backlog is too large for memory. Without this exception,
+    /// every later commit would have to wait for that whole backlog.
+    public boolean isInOrder(EntryId id) {
+        return since(id) != null || !(hasOverflowed || size() > windowMax);
+    }
+}
