@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Regression tests for bugs that the simulator has found. Each test replays either the seed that found a bug or
@@ -1555,11 +1556,9 @@ final class FoundBySimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            longs = {9701319, 9713625, 9807379, 9809530, 9813903, 9814423, 9815904, 9818548, 9818600, 20002989, 21002220
-            })
+    @ValueSource(longs = {9701319, 9713625, 9807379, 9809530, 9813903, 9815904, 9818600, 21002220})
     void seedWithRandomOptionsHasNoViolation(long seed) {
-        assertThat(Simulation.run(Soak.withAnyOptions(seed), snapshots, null).violations())
+        assertThat(Simulation.run(Soak.withoutStreams(seed), snapshots, null).violations())
                 .isEmpty();
     }
 
@@ -1617,9 +1616,9 @@ final class FoundBySimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {187, 355, 403, 415, 583})
-    void movesOfOneCommitStayTogetherInALargeBacklog(long seed) {
-        assertThat(Simulation.run(Routine.SWAP.write(seed), snapshots, null).violations())
+    @CsvSource({"SWAP, 187", "SWAP, 355", "SWAP, 9814423", "REPOSITORY, 9818548", "DEPLOYMENT, 20002989"})
+    void routineHasNoViolation(Routine routine, long seed) {
+        assertThat(Simulation.run(routine.write(seed), snapshots, null).violations())
                 .isEmpty();
     }
 }

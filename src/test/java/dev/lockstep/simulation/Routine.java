@@ -31,7 +31,10 @@ enum Routine {
     /// objects.
     REPOSITORY("app.git"),
     /// One machine writes a release, switches a symlink to it, and immediately removes the old release.
-    DEPLOYMENT("app/current");
+    DEPLOYMENT("app/current"),
+    /// One machine imitates LevelDB or Redis. It appends to logs that stay open, writes and deletes tables, and
+    /// renames a pointer into place.
+    STORE("db");
 
     /// The files that every release contains.
     static final List<String> RELEASE_FILES = List.of("index", "lib/a", "lib/b", "model");
@@ -64,6 +67,7 @@ enum Routine {
             case COPY -> author.copy();
             case REPOSITORY -> author.repository();
             case DEPLOYMENT -> author.deployment();
+            case STORE -> author.store();
         }
         // A node orders files by their timestamps if it got no inotify events for them. The workloads that check
         // the order of files therefore need a clock with a fine resolution.
@@ -276,6 +280,45 @@ enum Routine {
             pause(0, random.nextInt(4) == 0 ? 40 : 1);
             then(1, new UserStep.Rename(lock, file, RenameMode.REPLACE));
             pause(0, 1);
+        }
+
+        private void store() {
+            then(1, new UserStep.MakeDirectories(path));
+            then(1, new UserStep.Open(++lastToken, in("LOCK"), Opening.APPEND));
+            replace(in("CURRENT"));
+            pause(500, 1_000);
+            long beganNanos = nowNanos;
+            int pauseMillisMax = new int[] {2, 30, 400}[random.nextInt(3)];
+            List<RelativePath> obsolete = new ArrayList<>();
+            for (int logs = 1 + random.nextInt(3); logs > 0; logs--) {
+                int log = ++lastToken;
+                then(1, new UserStep.Open(log, in("log" + log), Opening.APPEND));
+                for (int steps = 3 + random.nextInt(12); steps > 0; steps--) {
+                    then(1, new UserStep.Write(log, ++lastToken, random.nextInt(4) == 0 ? copies() : 1));
+                    if (random.nextInt(3) == 0) {
+                        replace(in("CURRENT"));
+                    } else if (obsolete.isEmpty() || random.nextBoolean()) {
+                        obsolete.add(in("table" + lastToken));
+                        save(1, obsolete.getLast(), Opening.EXCLUSIVE, copies());
+                    } else {
+                        then(1, new UserStep.Remove(obsolete.removeFirst()));
+                    }
+                    pause(0, pauseMillisMax);
+                }
+                if (random.nextBoolean()) {
+                    then(1, new UserStep.Close(log));
+                }
+            }
+            // The writer's node is not killed, because it could not observe the order while it is down.
+            int machine = 1 + random.nextInt(3);
+            lines.add(new Script.Line(
+                    random.nextLong(beganNanos, nowNanos + 100 * MILLI),
+                    machine > 1 && random.nextBoolean()
+                            ? new Script.Happening.Killed(machine, 0)
+                            : new Script.Happening.CutOff(machine)));
+            pause(2_000, 3_000);
+            lines.add(new Script.Line(nowNanos, new Script.Happening.Started(machine)));
+            lines.add(new Script.Line(nowNanos, new Script.Happening.Healed()));
         }
 
         private void deployment() {

@@ -31,6 +31,7 @@ final class RoutineOracle {
     private final @Nullable OrderOracle order;
     private final @Nullable PrefixOracle prefixes;
     private final @Nullable ReleaseOracle releases;
+    private final @Nullable OpenFilesOracle openFiles;
     private final Map<SimulatedMachine, Follower> followers = new HashMap<>();
 
     @SuppressWarnings("ArrayRecordComponent")
@@ -54,11 +55,15 @@ final class RoutineOracle {
         this.script = script;
         this.order = routine == Routine.COPY ? new OrderOracle(simulation, script) : null;
         this.prefixes = routine == Routine.REPOSITORY ? new PrefixOracle(simulation) : null;
+        this.openFiles = routine == Routine.STORE ? new OpenFilesOracle(simulation) : null;
         this.releases = routine == Routine.DEPLOYMENT ? new ReleaseOracle(simulation, routine.path()) : null;
     }
 
     /// Called after each step of a program.
     void wrote() {
+        if (openFiles != null) {
+            openFiles.wrote();
+        }
         if (prefixes != null) {
             prefixes.wrote();
         }
@@ -75,6 +80,9 @@ final class RoutineOracle {
 
     /// Checks the folder of a machine. Called before each disk operation of the machine's node.
     void observe(SimulatedMachine machine) {
+        if (openFiles != null) {
+            openFiles.observe(machine);
+        }
         if (order != null) {
             order.observe(machine);
         }
@@ -117,7 +125,8 @@ final class RoutineOracle {
                 case ROTATION -> requireEachLineOnce();
                 case DUMP -> requireWholeDump(view);
                 case SWAP -> requireOneSite(view);
-                case COPY, REPOSITORY, DEPLOYMENT -> simulation.machines().forEach(this::observe);
+                case COPY, REPOSITORY, DEPLOYMENT, STORE ->
+                    simulation.machines().forEach(this::observe);
             }
             return true;
         });

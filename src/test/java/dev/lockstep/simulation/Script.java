@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The input of one simulated run: the steps of programs, the faults and the administrators' commands, sorted by
 /// time.
@@ -54,6 +55,11 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
                 lines.stream()
                         .filter(line -> !(line.happening() instanceof Happening.Acts acts && acts.machine() > 2))
                         .toList());
+    }
+
+    Script withStreams() {
+        return with(Stream.concat(Stream.of(new Line(0, new Happening.UsesStreams())), lines.stream())
+                .toList());
     }
 
     /// Returns this script with a reader as the last machine.
@@ -115,6 +121,9 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         record CutOff(int machine) implements Happening {}
 
         record Healed() implements Happening {}
+
+        /// The nodes send contents in batches and over streams during the whole run, as they do on a LAN.
+        record UsesStreams() implements Happening {}
 
         /// The network becomes unreliable, or reliable again. An unreliable network delays and loses
         /// proposals and responses.

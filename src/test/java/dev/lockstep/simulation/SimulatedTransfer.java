@@ -7,6 +7,7 @@ import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.link.NetworkLinks;
+import dev.lockstep.cluster.stream.Stream;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.interfaces.node.HolderSurvey;
 import dev.lockstep.replication.transfer.ContentSearch;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Runs the production [Transfer] of one process, with direct method calls instead of a network. A call runs on
@@ -44,9 +46,15 @@ final class SimulatedTransfer implements PeerContents, PeerLink {
         this.transfer = new Transfer(
                 self,
                 new Transfer.Reach(voters, () -> process.members().witness().map(Member::node), this, lines),
-                Optional.empty(),
+                simulation.hasStreams() ? Optional.of(this::open) : Optional.empty(),
                 store,
-                new Transfer.Threads(this::work, task -> process.later(PAUSE, task), () -> {}));
+                new Transfer.Threads(
+                        this::work,
+                        task -> process.later(PAUSE, task),
+                        () -> {},
+                        this::work,
+                        Duration.ZERO,
+                        simulation.time()::nowNanos));
         transfer.shareWith(() -> nodes(process.members().readers()));
         this.search =
                 new ContentSearch(self, voters, () -> nodes(process.members().all()), this, store, transfer);
@@ -103,16 +111,31 @@ final class SimulatedTransfer implements PeerContents, PeerLink {
 
     @Override
     public CompletableFuture<Bytes> call(NodeId peer, String method, Bytes request, Duration timeout) {
+        CompletableFuture<Bytes> answer = new CompletableFuture<>();
+        at(peer, other -> other.serve(method, request, answer));
+        answer.completeExceptionally(new IOException("no answer"));
+        return answer;
+    }
+
+    private Stream open(NodeId peer) {
+        return SimulatedStream.to(stream -> at(peer, other -> {
+            try {
+                other.transfer.serve(stream);
+            } catch (IOException ended) {
+                simulation.tell(other.process.machine(), "has served a stream", ended);
+            }
+        }));
+    }
+
+    /// Runs work on a peer, unless the peer is unreachable.
+    private void at(NodeId peer, Consumer<SimulatedTransfer> work) {
         SimulatedMachine machine = simulation.machineOf(peer);
         SimulatedProcess other = machine.process();
-        CompletableFuture<Bytes> answer = new CompletableFuture<>();
         if (other != null
                 && process.isAlive()
                 && simulation.log().isTogether(process.machine().member(), machine.member())) {
-            other.run(() -> other.read(() -> other.transfer().serve(method, request, answer)));
+            other.run(() -> other.read(() -> work.accept(other.transfer())));
         }
-        answer.completeExceptionally(new IOException("no answer"));
-        return answer;
     }
 
     private void serve(String method, Bytes request, CompletableFuture<Bytes> answer) {

@@ -46,6 +46,7 @@ final class Simulation {
 
     private final Setting setting;
     private final boolean isOrderCheckedAcrossKill;
+    private final boolean hasStreams;
     private final VirtualTime time = new VirtualTime();
     private final RandomGenerator lagRandom;
     private final RandomGenerator transferRandom;
@@ -90,6 +91,7 @@ final class Simulation {
         this.isOrderCheckedAcrossKill = script.routine().equals(Optional.of(Routine.COPY))
                 && script.lines().stream().anyMatch(line -> line.happening() instanceof Script.Happening.Killed);
         this.listener = listener;
+        this.hasStreams = script.has(Script.Happening.UsesStreams.class);
         this.lagRandom = new Random(setting.seed() * 31 + 11);
         this.transferRandom = new Random(setting.seed() * 31 + 12);
         List<Member> members = IntStream.rangeClosed(1, setting.machines())
@@ -182,6 +184,10 @@ final class Simulation {
         Simulation simulation = new Simulation(script, snapshots, listener);
         simulation.play(script);
         return simulation;
+    }
+
+    boolean hasStreams() {
+        return hasStreams;
     }
 
     boolean hasRescans() {
@@ -340,6 +346,7 @@ final class Simulation {
             case Script.Happening.PowerLostEverywhere() -> machines.forEach(machine -> losePower(machine, 0));
             case Script.Happening.Started(int machine) -> restart(machine(machine));
             case Script.Happening.CutOff(int machine) -> cutOff(machine(machine));
+            case Script.Happening.UsesStreams() -> {}
             case Script.Happening.Healed() -> {
                 isSplit = false;
                 log.heal();

@@ -125,6 +125,11 @@ final class Soak {
     }
 
     static Script withAnyOptions(long seed) {
+        return seed % 5 == 0 ? withoutStreams(seed) : withoutStreams(seed).withStreams();
+    }
+
+    /// Returns a script with random options, in which all contents are transferred by individual requests.
+    static Script withoutStreams(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         if (random.nextInt(50) == 0) {
             return random.nextInt(4) == 0 ? ScriptWriter.ofOneWriter(seed) : Routine.script(seed);

@@ -17,6 +17,9 @@ public enum HoldReason {
     /// or because it changed during the last read. The change waits until the file has been read in a stable
     /// state.
     UNREAD(Effect.DELAYS, "is being read"),
+
+    /// A file in an ordered directory has writes that were not read yet, and that later changes may depend on.
+    UNREAD_WRITES(Effect.DELAYS, "is open for writing, and is about to be read"),
     /// Events of earlier changes may still be in the kernel's inotify queue, so the order of the changes is not
     /// certain yet. The change waits until that queue has been drained. This reason also applies to a symlink
     /// that was switched again after its scan, until the symlink is scanned again.
@@ -82,11 +85,9 @@ public enum HoldReason {
     /// wait for such a symlink.
     LATER_FILES(Effect.NONE, "is a symlink and waits for files below its target"),
 
-    /// The change is a deletion in an ordered directory, and later changes in that directory are not loaded into
-    /// memory yet. One of those changes may supersede a file version that has to be written before the deletion.
-    /// The deletion therefore waits until all pending files are written to the folder. Other changes do not wait
-    /// for the deletion.
-    DELETED_LAST(Effect.NONE, "will be deleted after the node has written all pending files to the folder"),
+    /// A deletion or edit in an ordered directory may depend on a skipped version whose successor is not in
+    /// memory yet. Other changes do not wait for it, so that they make space for that successor.
+    SKIPPED_VERSIONS(Effect.NONE, "waits until all pending files of its ordered directory are replicated"),
 
     // --- both directions ---
 
@@ -152,8 +153,15 @@ public enum HoldReason {
     /// the end of the delay.
     boolean isPolled() {
         return switch (this) {
-            case UNCONFIRMED, UNSCANNED, IGNORE_RULES, REPLACEMENT, ROTATION, BULK_DELETION, BACKLOG, NOT_PLANNED ->
-                true;
+            case UNCONFIRMED,
+                    UNSCANNED,
+                    UNREAD_WRITES,
+                    IGNORE_RULES,
+                    REPLACEMENT,
+                    ROTATION,
+                    BULK_DELETION,
+                    BACKLOG,
+                    NOT_PLANNED -> true;
             default -> false;
         };
     }

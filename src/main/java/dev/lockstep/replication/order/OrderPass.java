@@ -101,6 +101,8 @@ public final class OrderPass<K> {
                                 && turn.change.ordered().isEmpty())
                         .toList();
         byDirectory.forEach((directory, members) -> {
+            // An edited or renamed file may point to the bytes that a log had before it grew again.
+            moveBehind(ofKind(members, ChangeKind.EDIT, ChangeKind.OTHER), ofKind(members, ChangeKind.APPEND));
             // Deletions in an ordered directory also wait for symlinks outside that directory.
             moveBehindSubstitutes(
                     Stream.concat(members.stream(), links.stream()).toList(),
@@ -121,7 +123,12 @@ public final class OrderPass<K> {
     /// Ranks changes that have the same position. New data comes first, then the symlinks that point to the new
     /// data, and then the deletion of the old data.
     private static int rank(Turn<?> turn) {
-        return turn.change.kind() == ChangeKind.DELETION ? 2 : turn.change.kind() == ChangeKind.SYMLINK ? 1 : 0;
+        return switch (turn.change.kind()) {
+            case DELETION -> 2;
+            case SYMLINK -> 1;
+            case APPEND -> -1;
+            default -> 0;
+        };
     }
 
     /// Moves symlinks and deletions to a later position if a file was saved both before and after them. The first
@@ -163,6 +170,13 @@ public final class OrderPass<K> {
             }
             turn.position = turn.position.max(latest);
         }
+    }
+
+    private static <K> List<Turn<K>> ofKind(List<Turn<K>> turns, ChangeKind... kinds) {
+        List<ChangeKind> wanted = List.of(kinds);
+        return turns.stream()
+                .filter(turn -> wanted.contains(turn.change.kind()) && !turn.position.isListed())
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     private static <K> void formBatches(

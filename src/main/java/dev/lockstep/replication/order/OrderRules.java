@@ -31,7 +31,7 @@ public final class OrderRules {
     /// How long a file waits for earlier files before it overtakes them. A new file waits longer for files in or
     /// below its own directory, because the new file may be a marker such as `DONE` that declares those files
     /// complete.
-    public static final long PATIENCE_NANOS = 2_000_000_000L;
+    public static final long OVERTAKE_AFTER_NANOS = 2_000_000_000L;
 
     /// How long a new file or a deletion waits for a slow file. Only symlinks and the changes in ordered
     /// directories wait longer.
@@ -67,8 +67,8 @@ public final class OrderRules {
     /// Returns the reason why the change has to wait for earlier changes, or empty if the change may proceed.
     ///
     /// In an ordered directory, a change waits for every earlier change without a time limit, because a
-    /// repository such as `.git` can be unusable if any change arrives too early. A file that is open for writing
-    /// is exempt, because it is not complete and therefore cannot be ordered yet.
+    /// repository such as `.git` can be unusable if any change arrives too early. An open file has no position
+    /// until it has been read.
     ///
     /// The remaining rules apply in every directory. A symlink waits for its target without a time limit. Until
     /// then, programs keep using the old target, which is better than an incomplete new target. The methods
@@ -98,7 +98,7 @@ public final class OrderRules {
             case EDIT -> afterFiles(change, earlier, nowNanos);
             case SYMLINK -> behind(earlier.atTarget(change), HoldReason.LINK_TARGET, nowNanos);
             case DELETION -> afterChanges(change, earlier, nowNanos);
-            case NEW_DIRECTORY, OTHER, SKIPPED, OPEN_FILE -> Optional.empty();
+            case NEW_DIRECTORY, OTHER, SKIPPED, APPEND, OPEN_FILE -> Optional.empty();
         };
     }
 
@@ -129,7 +129,7 @@ public final class OrderRules {
         Optional<Obstacle> cause = earlier.anyFile(file);
         if (cause.isPresent()) {
             Hold hold = hold(HoldReason.EARLIER_FILE, cause.get(), nowNanos);
-            long endNanos = file.span().sinceNanos() + PATIENCE_NANOS;
+            long endNanos = file.span().sinceNanos() + OVERTAKE_AFTER_NANOS;
             return Optional.of(
                     hold.retryAt().isPresent()
                             ? hold
@@ -173,8 +173,8 @@ public final class OrderRules {
         return new Hold(reason, isRechecked ? OptionalLong.of(nowNanos + RECHECK_NANOS) : OptionalLong.empty(), cause);
     }
 
-    /// Returns whether the change has been waiting for at least [#PATIENCE_NANOS].
+    /// Returns whether the change has been waiting for at least [#OVERTAKE_AFTER_NANOS].
     public static boolean isOverdue(PendingChange<?> change, long nowNanos) {
-        return nowNanos - change.span().sinceNanos() >= PATIENCE_NANOS;
+        return nowNanos - change.span().sinceNanos() >= OVERTAKE_AFTER_NANOS;
     }
 }

@@ -34,7 +34,11 @@ public final class OrderedDirectories<D> {
     private static final int CACHED_BYTES_MAX = HeapBudget.DIRECTORY_CACHES.bytes() / 3;
 
     private static final int KNOWN_BYTES = 128;
-    private static final Name GIT = Name.of(".git");
+    /// The directories that are ordered by their name: those of git, Mercurial and Subversion, and the logs of
+    /// Redis.
+    private static final Set<Name> NAMES =
+            Set.of(Name.of(".git"), Name.of(".hg"), Name.of(".svn"), Name.of("appendonlydir"));
+
     private static final List<Name> REGISTRY =
             RelativePath.of("docker/registry/v2").names();
 
@@ -48,6 +52,12 @@ public final class OrderedDirectories<D> {
             // The repositories of borg 1 and borg 2
             Layout.of("config", "README", "data/"),
             Layout.of("config/", "archives/", "data/"),
+            // A Subversion repository
+            Layout.of("format", "db/", "locks/"),
+            // LevelDB and RocksDB
+            Layout.of("CURRENT", "LOCK"),
+            // Redis and Valkey, with another `appenddirname`
+            Layout.of("appendonly.aof.manifest"),
             // The storage of a Docker registry
             Layout.of("repositories/", "blobs/"));
 
@@ -125,7 +135,7 @@ public final class OrderedDirectories<D> {
     /// Returns whether this file name is used to recognize repositories. Creating or deleting such a file can
     /// change whether the parent directory is ordered.
     public static boolean isMarker(Name name) {
-        return MARKERS.contains(name) || name.equals(GIT);
+        return MARKERS.contains(name) || NAMES.contains(name);
     }
 
     /// Returns whether a cached result depends on the directory at this path.
@@ -186,7 +196,7 @@ public final class OrderedDirectories<D> {
 
     private boolean isRepository(RelativePath directory, D id) {
         List<Name> names = directory.names();
-        if ((!names.isEmpty() && names.getLast().equals(GIT))
+        if ((!names.isEmpty() && NAMES.contains(names.getLast()))
                 || names.subList(Math.max(0, names.size() - REGISTRY.size()), names.size())
                         .equals(REGISTRY)) {
             return true;

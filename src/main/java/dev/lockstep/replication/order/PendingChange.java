@@ -30,7 +30,9 @@ public record PendingChange<K>(
         /// A version that was deleted or renamed before this node could read or write it. The version itself is
         /// not replicated, but changes that were made during its lifetime may depend on it.
         SKIPPED,
-        /// A file that is open for writing. It neither waits for other changes nor delays them.
+        /// A log in an ordered directory: a file that was read while it was open, or has grown more than once.
+        APPEND,
+        /// Any other file that is open for writing. It neither waits for other changes nor delays them.
         OPEN_FILE;
 
         boolean isFile() {

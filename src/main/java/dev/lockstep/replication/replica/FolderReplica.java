@@ -30,6 +30,8 @@ import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.inbound.BacklogWindow;
 import dev.lockstep.replication.replica.inbound.CommitIntake;
+import dev.lockstep.replication.replica.inbound.Fetches;
+import dev.lockstep.replication.replica.inbound.LocalEdits;
 import dev.lockstep.replication.replica.inbound.NeededContents;
 import dev.lockstep.replication.replica.inbound.PlacementProblems;
 import dev.lockstep.replication.replica.inbound.PlacingOrder;
@@ -372,11 +374,19 @@ public final class FolderReplica implements AutoCloseable {
                 new Materializer.IgnoredContents(scanner::holdsOnlyIgnored, scanner::leaveBehind));
         PlacingOrder order = new PlacingOrder(trees, cluster.peers(), retries, scheduling.clock());
         Steps.Shortcuts shortcuts = new Steps.Shortcuts(watching.watchEmpty(), wholeTreeFilesMin);
-        NeededContents needed = new NeededContents(trees, stores.contents(), cluster.peers(), retries, background);
+        NeededContents needed = new NeededContents(
+                trees,
+                stores.contents(),
+                retries,
+                new Fetches(stores.contents(), cluster.peers(), retries, background));
         StepOutcomes outcomes = new StepOutcomes(trees, scans, stores.contents(), times, retries, needed);
         return new Placing(
                 new Steps(trees, materializer, order, retries, needed, outcomes, shortcuts),
-                new PlacementProblems(trees, retries, order, scans.changing()));
+                new PlacementProblems(
+                        trees,
+                        retries,
+                        order,
+                        new LocalEdits(stores.catalog(), stores.index(), disk.observation(), scans.changing())));
     }
 
     private static long clockTickNanos(Location directory) {

@@ -1,8 +1,6 @@
 package dev.lockstep.replication.replica;
 
-import dev.lockstep.base.model.naming.LinkTargets;
 import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.replication.reconcile.Reconciler;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
@@ -12,7 +10,6 @@ import dev.lockstep.replication.replica.inbound.Steps;
 import dev.lockstep.replication.replica.outbound.OpenProposals;
 import dev.lockstep.replication.replica.outbound.ProposalGate;
 import dev.lockstep.replication.replica.recovery.Recovery;
-import dev.lockstep.replication.scan.observed.FolderRules;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.function.LongSupplier;
 
@@ -23,11 +20,8 @@ final class Planning implements TurnTaker {
     /// The longest pause between two plans in favor of a directory walk.
     private static final long WALK_NANOS_MAX = 500_000_000;
 
-    private final Catalog catalog;
-    private final FolderIndex index;
+    private final FolderTrees trees;
     private final Observation observation;
-    private final FolderRules rules;
-    private final LinkTargets targets;
     private final Backlog backlog;
     private final CommitIntake intake;
     private final Recovery recovery;
@@ -48,13 +42,10 @@ final class Planning implements TurnTaker {
             ProposalGate gate,
             Steps steps,
             LongSupplier clock) {
+        this.trees = trees;
         this.gate = gate;
-        this.catalog = trees.catalog();
-        this.index = trees.index();
-        this.targets = trees.linkTargets();
         this.clock = clock;
         this.observation = trees.observation();
-        this.rules = trees.disk().rules();
         this.backlog = trees.backlog();
         this.intake = intake;
         this.recovery = recovery;
@@ -89,7 +80,7 @@ final class Planning implements TurnTaker {
             return true;
         }
         intake.admitAll();
-        return catalog.appliedIndex() <= backlog.handledIndex()
+        return trees.catalog().appliedIndex() <= backlog.handledIndex()
                 && backlog.isComplete()
                 && (observation.isComplete() || observation.areNamesDue())
                 && !proposals.isAnyEarlier()
@@ -101,7 +92,8 @@ final class Planning implements TurnTaker {
     /// @return false if nothing was done, because the catalog has a commit that the control loop has not received
     ///     yet
     private boolean plan(long begunNanos) {
-        Reconciler.Plan plan = catalog.walk(view -> view.appliedIndex() > backlog.handledIndex() ? null : plan(view));
+        Reconciler.Plan plan =
+                trees.catalog().walk(view -> view.appliedIndex() > backlog.handledIndex() ? null : plan(view));
         if (plan == null) {
             return false;
         }
@@ -124,7 +116,12 @@ final class Planning implements TurnTaker {
         backlog.prepare(!proposals.isFull());
         ProposalGate.Preselection selected = gate.select();
         Reconciler.Folder here = new Reconciler.Folder(
-                index, observation, proposals.files(), rules.generated(), steps, targets.folder());
+                trees.index(),
+                observation,
+                proposals.files(),
+                trees.disk().rules().generated(),
+                steps,
+                trees.linkTargets().folder());
         return Reconciler.plan(view, backlog.takeCommitted(), here, backlog.next(selected.held(), selected.due()));
     }
 

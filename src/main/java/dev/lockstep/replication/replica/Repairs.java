@@ -2,17 +2,13 @@ package dev.lockstep.replication.replica;
 
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.disk.folder.MountedDisks;
 import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
-import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.outbound.OlderDisks;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.compare.Background;
-import dev.lockstep.replication.scan.observed.DeletionGuard;
-import dev.lockstep.replication.scan.observed.Observation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -24,24 +20,18 @@ public final class Repairs {
     /// removes the rest.
     private static final int SURPLUS_MAX = 8192;
 
+    private final FolderTrees trees;
     private final FolderIndex index;
-    private final MountedDisks disks;
-    private final Observation observation;
     private final Scans scans;
-    private final DeletionGuard guard;
-    private final Backlog backlog;
     private final Rescans rescans;
     private final OlderDisks older;
     private final Background background;
     private final Executor loop;
 
     Repairs(FolderTrees trees, Scans scans, Rescans rescans, OlderDisks older, Background background) {
+        this.trees = trees;
         this.index = trees.index();
-        this.disks = trees.disk().root().disks();
-        this.observation = trees.observation();
         this.scans = scans;
-        this.guard = trees.disk().guard();
-        this.backlog = trees.backlog();
         this.rescans = rescans;
         this.older = older;
         this.background = background;
@@ -59,7 +49,7 @@ public final class Repairs {
         loop.execute(() -> {
             if (record.equals(index.record(record.inode()))) {
                 index.put(record.holding(now, record.revision()));
-                backlog.changed(record);
+                trees.backlog().changed(record);
             }
         });
     }
@@ -72,7 +62,7 @@ public final class Repairs {
             for (IndexRecord record : surplus) {
                 if (record.equals(index.record(record.inode())) && isSurplus(record)) {
                     index.remove(record.inode());
-                    backlog.recorded(record.inode());
+                    trees.backlog().recorded(record.inode());
                 }
             }
             compareAll();
@@ -105,7 +95,7 @@ public final class Repairs {
     /// Resumes the halted deletions, after an administrator has confirmed them.
     public void resumeDeletions() {
         loop.execute(() -> {
-            guard.resume();
+            trees.disk().guard().resume();
             scans.folder();
         });
     }
@@ -123,8 +113,8 @@ public final class Repairs {
     public void restoreMissing() {
         loop.execute(() -> {
             // The folder must not count as up to date until it has been compared with the catalog again.
-            backlog.expectComparison();
-            forget(new MissingRecordRemoval(index, observation));
+            trees.backlog().expectComparison();
+            forget(new MissingRecordRemoval(index, trees.observation()));
         });
     }
 
@@ -142,7 +132,7 @@ public final class Repairs {
     /// copied the files to the new disk.
     public void acceptDisk(RelativePath directory) {
         loop.execute(() -> {
-            disks.accept(directory);
+            trees.disk().root().disks().accept(directory);
             scans.folder();
         });
     }

@@ -1,10 +1,7 @@
 package dev.lockstep.replication.replica;
 
 import dev.lockstep.base.model.naming.AttributeSelection;
-import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.owners.Owners;
-import dev.lockstep.replication.replica.core.AgreedPaths;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.Differences;
 import dev.lockstep.replication.replica.core.FolderTrees;
@@ -12,9 +9,6 @@ import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.recovery.Recovery;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.compare.Background;
-import dev.lockstep.replication.scan.observed.DeletionGuard;
-import dev.lockstep.replication.scan.observed.FolderRules;
-import dev.lockstep.replication.scan.observed.Observation;
 import java.time.Duration;
 
 /// Schedules the two kinds of full comparison. The disk is compared with the folder index periodically, to find
@@ -26,15 +20,10 @@ final class Rescans implements TurnTaker {
     private static final int REST = 50;
     private static final int DELAY_MAX = 10;
 
-    private final Catalog catalog;
-    private final FolderIndex index;
-    private final Observation observation;
+    private final FolderTrees trees;
     private final Scans scans;
-    private final DeletionGuard guard;
-    private final FolderRules rules;
     private final Owners owners;
     private final Backlog backlog;
-    private final AgreedPaths agreed;
     private final Recovery recovery;
     private final Background background;
     private final long everyNanos;
@@ -47,15 +36,10 @@ final class Rescans implements TurnTaker {
     private AttributeSelection scanned = AttributeSelection.NONE;
 
     Rescans(FolderTrees trees, Scans scans, Recovery recovery, Background background, Duration every) {
-        this.catalog = trees.catalog();
-        this.index = trees.index();
-        this.observation = trees.observation();
+        this.trees = trees;
         this.scans = scans;
-        this.guard = trees.disk().guard();
-        this.rules = trees.disk().rules();
         this.owners = trees.disk().owners();
         this.backlog = trees.backlog();
-        this.agreed = trees.agreed();
         this.recovery = recovery;
         this.background = background;
         this.everyNanos = every.toNanos();
@@ -65,7 +49,7 @@ final class Rescans implements TurnTaker {
     void begin(long nowNanos) {
         begunNanos = nowNanos;
         scanned = owners.xattrs().selection();
-        backlog.handled(catalog.appliedIndex());
+        backlog.handled(trees.catalog().appliedIndex());
         if (recovery.isDone()) {
             findDifferences();
             scans.folder();
@@ -73,7 +57,7 @@ final class Rescans implements TurnTaker {
             // After a power loss, compare the index with the catalog before scanning. The comparison also
             // finds files that were replaced by other files, and marks them as missing. The scan needs those
             // marks.
-            continueComparison(new Differences(catalog, index, true), scans::folder);
+            continueComparison(new Differences(trees.catalog(), trees.index(), true), scans::folder);
             // Recovery may replace a directory's index record. A scan cannot find the files that are indexed
             // under the old record, so compare the index with the catalog again to find them.
             recovery.whenDone(this::compareWithCatalog);
@@ -88,7 +72,7 @@ final class Rescans implements TurnTaker {
     /// Starts a comparison of the folder index with the catalog. The backlog must already expect this comparison,
     /// see [Backlog#expectComparison].
     void findDifferences() {
-        continueComparison(new Differences(catalog, index, false), () -> {});
+        continueComparison(new Differences(trees.catalog(), trees.index(), false), () -> {});
     }
 
     /// Finds the next batch of differences on a worker thread. The worker starts only after the control loop has
@@ -98,10 +82,10 @@ final class Rescans implements TurnTaker {
             page.shadowed().stream()
                     // After a power loss, the index may list two files under the same name, because one file had
                     // replaced the other.
-                    .filter(record -> !observation.isDiffering(record.inode()))
-                    .filter(record -> !record.equals(index.at(record.diskName())))
-                    .forEach(record -> observation.miss(record.inode()));
-            backlog.found(page.in(agreed::orderedKey));
+                    .filter(record -> !trees.observation().isDiffering(record.inode()))
+                    .filter(record -> !record.equals(trees.index().at(record.diskName())))
+                    .forEach(record -> trees.observation().miss(record.inode()));
+            backlog.found(page.in(trees.agreed()::orderedKey));
             if (page.isLast()) {
                 ended.run();
             } else {
@@ -129,7 +113,7 @@ final class Rescans implements TurnTaker {
             nextNanos = 0;
             scanned = owners.xattrs().selection();
             begunNanos = nowNanos;
-            boolean _ = rules.read();
+            boolean _ = trees.disk().rules().read();
             scans.folder();
         } else if (!scans.isWalking() && backlog.isComplete()) {
             isFirstDone = true;
@@ -153,7 +137,7 @@ final class Rescans implements TurnTaker {
     /// Schedules another scan 2 s after deletions were halted. The files may have seemed missing only because
     /// they were being moved during the previous scan.
     private void confirmHalt(long nowNanos) {
-        boolean isHalted = guard.haltReason() != null;
+        boolean isHalted = trees.disk().guard().haltReason() != null;
         if (isHalted && !wasHalted) {
             nextNanos = nowNanos + CONFIRM_AFTER_NANOS;
         }

@@ -42,7 +42,7 @@ final class Scanning implements TurnTaker {
     /// prepare the next one. The number is limited because commits from other nodes can cause plans indefinitely.
     private static final int PLANS_AWAITED_MAX = 4;
     /// How long a stall lasts before each of the remedies 3 and 4. Ordinary delays of a change end sooner.
-    private static final long STALL_NANOS = 2 * OrderRules.PATIENCE_NANOS;
+    private static final long STALL_NANOS = 2 * OrderRules.OVERTAKE_AFTER_NANOS;
 
     private static final long POLL_NANOS = 100_000_000;
     /// How long changes stay set aside, unless a halt of replication ends earlier.

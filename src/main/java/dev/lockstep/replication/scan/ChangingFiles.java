@@ -10,7 +10,6 @@ import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.compare.ScanResult;
 import dev.lockstep.replication.scan.compare.SmallContents;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +123,7 @@ public final class ChangingFiles {
         if (file == null) {
             return sequence;
         }
-        Stamp now = stat(path);
+        Stamp now = folder.stat(path);
         if (now == null || !now.isSameInode(file.seen) || isOver(file)) {
             forget(path);
             return sequence;
@@ -188,7 +187,7 @@ public final class ChangingFiles {
         if (item == null
                 || !(item.content() instanceof Content.File)
                 || item.stamp().sizeBytes() <= SmallContents.EACH_BYTES_MAX
-                || result instanceof ScanResult.Grown
+                || (result instanceof ScanResult.Grown grown && grown.isContinued())
                 || !folder.observation().isDiffering(item.inode())) {
             tried.remove(path);
             return;
@@ -255,14 +254,5 @@ public final class ChangingFiles {
         return folder.undecided()
                 .content(inode)
                 .or(() -> Optional.ofNullable(folder.index().record(inode)).map(IndexRecord::content));
-    }
-
-    private @Nullable Stamp stat(RelativePath path) {
-        try {
-            return folder.root().stat(path);
-        } catch (IOException unreadable) {
-            // The error can be ignored here, because the regular scan of this path will report it.
-            return null;
-        }
     }
 }

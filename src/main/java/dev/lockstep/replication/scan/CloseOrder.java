@@ -4,7 +4,6 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Invariant;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FileHandle;
-import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.FolderIndex;
@@ -13,8 +12,9 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.order.Completion;
 import dev.lockstep.replication.order.OrderRules;
 import dev.lockstep.replication.reconcile.Item;
-import dev.lockstep.replication.reconcile.ProposedFiles;
 import dev.lockstep.replication.scan.ScanQueue.Queued;
+import dev.lockstep.replication.scan.UnreadWrites.Demand;
+import dev.lockstep.replication.scan.UnreadWrites.Writes;
 import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
 import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
@@ -53,13 +53,14 @@ public final class CloseOrder {
 
     private final FolderIndex index;
     private final Observation observation;
-    private final ProposedFiles undecided;
-    private final FolderRoot root;
+
+    private final ObservedFolder folder;
     private final LongSupplier clock;
     private final EventDrains drains;
     private final ScanQueue queue;
     private final DirtyPaths dirty = new DirtyPaths();
     private final Walk walk = new Walk();
+    private final UnreadWrites writes = new UnreadWrites();
     private final Map<RelativePath, ClosedFile> closed = new LinkedHashMap<>();
     private final Set<ClosedFile> uncertain = new LinkedHashSet<>();
     private final Set<RelativePath> hurried = new LinkedHashSet<>();
@@ -96,8 +97,8 @@ public final class CloseOrder {
     public CloseOrder(ObservedFolder folder, LongSupplier clock, EventDrains drains) {
         this.index = folder.index();
         this.observation = folder.observation();
-        this.undecided = folder.undecided();
-        this.root = folder.root();
+
+        this.folder = folder;
         this.clock = clock;
         this.drains = drains;
         this.queue = new ScanQueue(observation.bounds());
@@ -121,6 +122,10 @@ public final class CloseOrder {
         return queue;
     }
 
+    public UnreadWrites writes() {
+        return writes;
+    }
+
     public NameEvents names() {
         return names;
     }
@@ -130,7 +135,11 @@ public final class CloseOrder {
     /// Queues a file for scanning. Call this when an event reports that the file was closed, or was linked or
     /// renamed to this path.
     void closed(RelativePath path, long sequence, Cause cause) {
-        if (queue.size() == 0 && closed.isEmpty() && names.isEmpty() && !walk.isUnderWay()) {
+        if (queue.size() == 0
+                && closed.isEmpty()
+                && names.isEmpty()
+                && !walk.isUnderWay()
+                && writes.paths().stream().allMatch(one -> one.equals(path) || !isOrdered(one))) {
             // No change is waiting to be ordered, so the timestamps can be reset. This keeps the order
             // correct if the system clock has been set back.
             eventTimeNanos = Long.MIN_VALUE;
@@ -140,7 +149,7 @@ public final class CloseOrder {
         Completion position = position(path, sequence);
         written(path, sequence);
         Renamed replaced = renamed.remove(path);
-        Completion first = replaced == null ? position : replaced.first();
+        Completion first = writes.remove(path, replaced == null ? position : replaced.first());
         Queued file = new Queued(
                 path,
                 first,
@@ -187,7 +196,7 @@ public final class CloseOrder {
     /// found by listing a directory has no inotify event. Such a file can be sorted among the events only by
     /// comparing ctimes.
     private void advanceTime(RelativePath path) {
-        Stamp stamp = isListing() ? stat(path) : null;
+        Stamp stamp = isListing() ? folder.stat(path) : null;
         eventTimeNanos = stamp == null || stamp.kind() == Kind.DIRECTORY
                 ? eventTimeNanos
                 : Math.max(eventTimeNanos, stamp.ctimeNanos());
@@ -216,7 +225,7 @@ public final class CloseOrder {
     /// @return true if the path was queued as a new file. Otherwise the path may belong to a replicated entry,
     ///     and the caller has to scan the path immediately.
     boolean renamedTo(RelativePath path, long sequence) {
-        Stamp stamp = stat(path);
+        Stamp stamp = folder.stat(path);
         if (stamp != null
                 && stamp.kind() == Kind.FILE
                 && stamp.links() == 1
@@ -228,7 +237,7 @@ public final class CloseOrder {
             renamed.clear();
         }
         Completion position = position(path, sequence);
-        Completion first = firstUnproposed(path, position);
+        Completion first = firstUnproposed(path, writes.remove(path, position));
         written(path, sequence);
         left(path, sequence);
         renamed.put(path, new Renamed(first, position));
@@ -242,32 +251,36 @@ public final class CloseOrder {
     /// file that has already been deleted counts as complete, because later changes may have depended on that
     /// file.
     boolean isCompleteWhenCreated(RelativePath path) {
-        Stamp stamp = stat(path);
+        Stamp stamp = folder.stat(path);
         if (stamp == null || stamp.kind() != Kind.FILE) {
             return stamp == null || stamp.kind() == Kind.SYMLINK;
         }
         if (stamp.links() > 1 || (stamp.sizeBytes() == 0 && stamp.ctimeNanos() == stamp.mtimeNanos())) {
             return stamp.links() > 1;
         }
-        try (FileHandle file = root.openFound(path)) {
+        try (FileHandle file = folder.root().openFound(path)) {
             return !file.hasOpenWriters();
         } catch (IOException unknown) {
             return false;
         }
     }
 
-    private @Nullable Stamp stat(RelativePath path) {
-        try {
-            return root.stat(path);
-        } catch (IOException unreadable) {
-            // The error can be ignored here, because the regular scan of this path will report it.
-            return null;
-        }
+    /// Records that a program has written to a file, and has not closed it.
+    void modified(RelativePath path, long sequence) {
+        Completion position = isListing() && isOrdered(path)
+                ? position(path, sequence)
+                : Completion.ofEvent(eventTimeNanos, sequence);
+        written(path, sequence);
+        writes.add(path, new Writes(position, position, Demand.NONE));
     }
 
-    /// Records an inotify event for a write to the path. If the file was read a moment ago, the read may already
-    /// include the written bytes. The version that was read is therefore sorted just before this event.
-    void written(RelativePath path, long sequence) {
+    boolean isOrdered(RelativePath path) {
+        return names.orderedAbove(path).isPresent();
+    }
+
+    /// If the file was read a moment ago, the read may already include the bytes of this event. The version that
+    /// was read is therefore sorted just before the event.
+    private void written(RelativePath path, long sequence) {
         ClosedFile file = closed.get(path);
         if (file != null && uncertain.contains(file)) {
             Completion position = Completion.ofEvent(eventTimeNanos, sequence).justBefore();
@@ -326,7 +339,7 @@ public final class CloseOrder {
     /// in the scan queue, the path is scanned immediately instead of waiting for its turn.
     void left(RelativePath path, long sequence) {
         Completion position = Completion.ofEvent(eventTimeNanos, sequence);
-        names.named(path, firstUnproposed(path, position), position);
+        names.named(path, firstUnproposed(path, writes.remove(path, position)), position);
         Queued file = queue.remove(path);
         if (file != null) {
             dirty.now(path, file.sequence(), clock.getAsLong(), DirtyPaths.Use.CLOSED);
@@ -353,10 +366,10 @@ public final class CloseOrder {
     /// rename.
     void movedOut(RelativePath path, long sequence) {
         left(path, sequence);
-        if (isListing() && names.orderedAbove(path).isPresent()) {
+        if (isListing() && isOrdered(path)) {
             Stamp above = null;
             for (RelativePath at = path; above == null && !at.isRoot(); at = at.parent()) {
-                above = stat(at.parent());
+                above = folder.stat(at.parent());
             }
             long timeNanos = above == null ? eventTimeNanos : Math.max(eventTimeNanos, above.ctimeNanos());
             names.underWay(path, Completion.ofEvent(eventTimeNanos, sequence), Completion.ofEvent(timeNanos, sequence));
@@ -382,10 +395,57 @@ public final class CloseOrder {
         }
     }
 
-    /// Returns whether the path is a closed file in an ordered directory (a directory whose changes are
-    /// replicated strictly in order). Later changes in that directory have to wait until the file has been read.
+    /// Returns whether later changes in an ordered directory are waiting for the next read of the file.
     boolean isAwaitedInOrder(RelativePath path) {
-        return closed.containsKey(path) && names.orderedAbove(path).isPresent();
+        ClosedFile file = closed.get(path);
+        return writes.isDemanded(path) || (file != null && file.isOrdered && uncertain.contains(file));
+    }
+
+    /// Returns whether the version that was read from a file in an ordered directory should be proposed before
+    /// the file is read again. Otherwise a file that keeps growing would hold back its directory indefinitely.
+    boolean isReadVersionKept(RelativePath path) {
+        ClosedFile file = closed.get(path);
+        Item item = file == null || !file.isOrdered || file.isAbandoned || !isUnproposed(file) ? null : file.item;
+        if (file == null
+                || item == null
+                || !item.isRead()
+                || clock.getAsLong() - file.seenNanos > OrderRules.SLOW_NANOS_MAX) {
+            return false;
+        }
+        Stamp now = folder.stat(path);
+        return now != null
+                && !now.isUnchangedSince(item.stamp())
+                && (now.isLongerThan(item.stamp())
+                        || (item.content().inlineBytes() > 0
+                                && names.orderedAbove(path)
+                                        .filter(writes::isAnyDemandedIn)
+                                        .isPresent()));
+    }
+
+    /// Reports that the version that was read is waiting for unread writes. If its file has such writes too, the
+    /// directory changes too fast to be read in one state, and only edits and deletions keep waiting for them.
+    public void overlaps(RelativePath path) {
+        ClosedFile file = closed.get(path);
+        if (file != null) {
+            file.isOverlapping |= writes.isDemanded(path);
+        }
+    }
+
+    /// Stops ordering a file whose read has failed, unless the file was closed after the read began.
+    void readFailed(RelativePath path, long begunSequence) {
+        ClosedFile file = closed.get(path);
+        if (file != null && !file.isOrdered && file.closing.sequence() < begunSequence) {
+            closed.remove(path);
+            drop(file, null);
+        }
+    }
+
+    /// Allows the next read of a file, because the version that was read cannot be proposed.
+    public void abandon(RelativePath path) {
+        ClosedFile file = closed.get(path);
+        if (file != null) {
+            file.isAbandoned = true;
+        }
     }
 
     /// Returns whether an earlier version of the file has been read and is not committed yet.
@@ -428,7 +488,7 @@ public final class CloseOrder {
                 && walk.hasNext()
                 && clock.getAsLong()
                                 - queue.earliest().findFirst().orElseThrow().sinceNanos()
-                        < OrderRules.PATIENCE_NANOS
+                        < OrderRules.OVERTAKE_AFTER_NANOS
                 && walk.oldestSequence(RelativePath.ROOT, false) != Long.MAX_VALUE) {
             return List.of();
         }
@@ -459,8 +519,9 @@ public final class CloseOrder {
         ClosedFile file = closed.get(next.path());
         return file == null
                 || !file.closing.isBefore(next.closing())
-                || clock.getAsLong() - (names.orderedAbove(file.path).isPresent() ? file.seenNanos : file.sinceNanos)
-                        >= OrderRules.PATIENCE_NANOS
+                || isReadVersionKept(next.path())
+                || clock.getAsLong() - (file.isOrdered ? file.seenNanos : file.sinceNanos)
+                        >= OrderRules.OVERTAKE_AFTER_NANOS
                 || !refresh(file)
                 || file.isProposed
                 || !file.item().isRead()
@@ -472,7 +533,7 @@ public final class CloseOrder {
     /// the file is queued, because a directory listing may have found the file before the event arrived.
     private boolean isStillOnDisk(ClosedFile file) {
         if (!file.isOverwritten) {
-            Stamp now = stat(file.path);
+            Stamp now = folder.stat(file.path);
             file.isOverwritten =
                     now == null || !now.isUnchangedSince(file.item().stamp());
         }
@@ -506,10 +567,23 @@ public final class CloseOrder {
                 ? new ClosedFile(path, earliest(before.first, first), before.closing.max(closing), before.sinceNanos)
                 : new ClosedFile(path, first, closing, sinceNanos);
         file.item = before == null ? null : before.item;
+        file.isOrdered = isOrdered(path);
+        file.isRepeated = (!first.isListed() && first.isBefore(closing))
+                || (before != null && before.isRepeated && !before.hasLeft);
         closed.put(path, file);
         pathBytes += before == null ? path.heapBytes() : 0;
         markUncertain(file);
         return file;
+    }
+
+    /// Gives a version the position of the writes that it contains. Call this before [#compared], once the read
+    /// has succeeded or has begun in the background.
+    void readWrites(RelativePath path) {
+        Writes read = writes.remove(path);
+        if (read != null && isOrdered(path)) {
+            follow(path, read.first(), read.last(), clock.getAsLong()).isRepeated |=
+                    read.demand() == Demand.NAME_CHANGE;
+        }
     }
 
     /// Records the result of scanning a path. Call this after each scan of a path.
@@ -531,7 +605,7 @@ public final class CloseOrder {
         } else if (file == null
                 && item != null
                 && (item.isRead() || isRenamed(item))
-                && isToPropose(path, item, false)) {
+                && isToPropose(path, item, false, item.isOpen() && isOrdered(path))) {
             Completion position = withoutEvent(visit, item.stamp(), lastSequence);
             file = follow(path, position, position, clock.getAsLong());
         }
@@ -539,11 +613,16 @@ public final class CloseOrder {
             return;
         }
         Item before = file.item;
-        if (item == null || !isToPropose(path, item, file.isNamed)) {
+        if (item == null || !isToPropose(path, item, file.isNamed, file.isOrdered)) {
             closed.remove(path);
             drop(file, item);
             return;
         }
+        file.isRepeated = item.isOpen()
+                || (before == null
+                        ? file.isRepeated
+                        : item.stamp().isSameInode(before.stamp())
+                                && (file.isRepeated || item.stamp().isLongerThan(before.stamp())));
         file.item = item;
         if (before == null || !before.stamp().isUnchangedSince(item.stamp())) {
             markUncertain(file);
@@ -718,17 +797,19 @@ public final class CloseOrder {
     /// change.
     private boolean refresh(ClosedFile file) {
         Item item = file.item == null ? null : observation.item(file.item.inode());
-        if (item == null || !isToPropose(file.path, item, file.isNamed)) {
+        if (item == null
+                || !isToPropose(
+                        file.path, item, file.isNamed, file.isOrdered && (item.isRead() || isUnproposed(file)))) {
             return false;
         }
         file.item = item;
-        file.isProposed = undecided
+        file.isProposed = folder.undecided()
                 .agreed(item.inode())
                 .filter(agreed -> isAs(item, agreed))
                 .isPresent();
         file.isNamed &= !(file.isProposed && item.isOpen());
-        file.isNew = !undecided.contains(item.diskName())
-                && !undecided.contains(item.inode())
+        file.isNew = !folder.undecided().contains(item.diskName())
+                && !folder.undecided().contains(item.inode())
                 && index.record(item.inode()) == null
                 && index.at(item.diskName()) == null;
         return true;
@@ -737,15 +818,15 @@ public final class CloseOrder {
     /// Returns whether the scanned version of the file is neither proposed nor recorded in the folder index.
     private boolean isUnproposed(ClosedFile file) {
         Item item = file.item;
-        IndexRecord known =
-                item == null ? null : undecided.agreed(item.inode()).orElseGet(() -> index.record(item.inode()));
+        IndexRecord known = item == null
+                ? null
+                : folder.undecided().agreed(item.inode()).orElseGet(() -> index.record(item.inode()));
         return item == null || known == null || !isAs(item, known);
     }
 
-    /// Returns whether the file has a change that a program has finished making. Only such changes are put in
-    /// order. A file that is still open for writing counts as finished only if it was just renamed or linked to
-    /// this path.
-    private boolean isToPropose(RelativePath path, Item item, boolean isNamed) {
+    /// Returns whether the file has a change that is put in order. That excludes a file that is open for writing,
+    /// unless it was just renamed or linked to this path, or is in an ordered directory.
+    private boolean isToPropose(RelativePath path, Item item, boolean isNamed, boolean isOrdered) {
         if (item.content().isDirectory() || !observation.isDiffering(item.inode())) {
             return false;
         }
@@ -754,15 +835,15 @@ public final class CloseOrder {
             return true;
         }
         if (!item.isRead()) {
-            return isNamed ? record == null || !item.hasContentOf(record) : !dirty.mayBeOpen(path);
+            return isNamed ? record == null || !item.hasContentOf(record) : isOrdered || !dirty.mayBeOpen(path);
         }
         boolean isChanged = record == null
                 || !item.content().equals(record.content())
-                || undecided
+                || folder.undecided()
                         .content(item.inode())
                         .filter(proposed -> !proposed.equals(item.content()))
                         .isPresent();
-        return isChanged && (isNamed || !item.isOpen());
+        return isChanged && (isNamed || isOrdered || !item.isOpen());
     }
 
     private boolean isRenamed(Item item) {

@@ -33,6 +33,16 @@ public final class ClosedFile {
     /// Whether the file got its name from a rename or link(2), and therefore counts as closed.
     boolean isNamed;
 
+    /// Whether the file is in an ordered directory, where a version keeps its position even if the file is open.
+    boolean isOrdered;
+    /// Whether this version cannot be proposed, so that a newer one has to be read.
+    boolean isAbandoned;
+    /// Whether this version waits for unread writes, while the file itself has such writes. See
+    /// [CloseOrder#overlaps].
+    boolean isOverlapping;
+    /// Whether the file was read while it was open, or a skipped version was written to the same file.
+    boolean isRepeated;
+
     boolean isNew;
     boolean isBesideBulkCopy;
 
@@ -97,6 +107,19 @@ public final class ClosedFile {
     /// is the end of the `read` stage. Returns [#sinceNanos] if the scan was not caused by a write.
     public long queuedNanos() {
         return queuedNanos;
+    }
+
+    /// Returns whether the file is in an ordered directory and is still open, or was written to more than once.
+    public boolean isWrittenInParts() {
+        return isOrdered && !isNamed && isRepeated;
+    }
+
+    public boolean isOverlapping() {
+        return isOverlapping;
+    }
+
+    public boolean isNamed() {
+        return isNamed;
     }
 
     public long seenNanos() {

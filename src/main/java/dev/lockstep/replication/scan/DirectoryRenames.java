@@ -10,7 +10,6 @@ import dev.lockstep.replication.scan.compare.LargeReads;
 import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
 import dev.lockstep.replication.watch.RecentPaths;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -119,16 +118,13 @@ final class DirectoryRenames {
                 && !(placed != null && observation.isRecordedDirectory(placed))) {
             return false;
         }
-        try {
-            Stamp stamp = folder.root().stat(to);
-            Item item = stamp == null || stamp.kind() != Kind.DIRECTORY
-                    ? null
-                    : observation.item(Inode.of(stamp, new DiskName(Inode.ROOT, to.name())));
-            return item != null
-                    && !observation.isDiffering(item.inode())
-                    && (item.inode().equals(renamed) || item.inode().equals(placed));
-        } catch (IOException unreadable) {
-            return false;
-        }
+
+        Stamp stamp = folder.stat(to);
+        Item item = stamp == null || stamp.kind() != Kind.DIRECTORY
+                ? null
+                : observation.item(Inode.of(stamp, new DiskName(Inode.ROOT, to.name())));
+        return item != null
+                && !observation.isDiffering(item.inode())
+                && (item.inode().equals(renamed) || item.inode().equals(placed));
     }
 }

@@ -7,34 +7,19 @@ import dev.lockstep.replication.scan.DirtyPaths.Use;
 import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
 import dev.lockstep.replication.scan.compare.LargeReads;
 import dev.lockstep.replication.scan.compare.ScanResult;
-import dev.lockstep.replication.scan.observed.ObservedFolder;
 import org.jspecify.annotations.Nullable;
 
 /// Decides, from the result of scanning a path, whether the path is scanned again and whether it is reported as a
 /// problem.
-final class FollowUps {
+record FollowUps(
+        FolderRoot root,
+        DirtyPaths dirty,
+        GrowingFiles growing,
+        MissingFiles missing,
+        Listings listings,
+        ChangingFiles changing) {
     private static final long UNSETTLED_RETRY_NANOS = 20_000_000;
     private static final long UNREADABLE_RETRY_NANOS = 5_000_000_000L;
-
-    private final FolderRoot root;
-    private final DirtyPaths dirty;
-    private final GrowingFiles growing;
-    private final MissingFiles missing;
-    private final Listings listings;
-    private final ChangingFiles changing;
-
-    FollowUps(ObservedFolder folder, DirtyPaths dirty, GrowingFiles growing, MissingFiles missing, Listings listings) {
-        this.root = folder.root();
-        this.changing = new ChangingFiles(folder);
-        this.dirty = dirty;
-        this.growing = growing;
-        this.missing = missing;
-        this.listings = listings;
-    }
-
-    ChangingFiles changing() {
-        return changing;
-    }
 
     /// Acts on the result of scanning one path: schedules another scan if necessary, and updates the reported
     /// problems.
@@ -45,7 +30,7 @@ final class FollowUps {
         long sequence = visit.sequence();
         Cause cause = visit.cause();
         switch (result) {
-            case ScanResult.Grown(Inode inode, boolean isBehind) -> {
+            case ScanResult.Grown(Inode inode, boolean isBehind, boolean _) -> {
                 listings.unreadable().clear(path);
                 growing.onRead(path, inode, large == null ? 0 : large.tookNanos(), nowNanos);
                 if (isBehind) {

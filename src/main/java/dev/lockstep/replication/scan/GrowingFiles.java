@@ -1,13 +1,12 @@
 package dev.lockstep.replication.scan;
 
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.compare.SmallContents;
 import dev.lockstep.replication.scan.observed.Observation;
-import java.io.IOException;
+import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
@@ -27,18 +26,18 @@ final class GrowingFiles {
     /// The maximum number of tracked files. Other files are read without a pause.
     private static final int FILES_MAX = 4096;
 
-    private final FolderRoot root;
+    private final ObservedFolder folder;
     private final Observation observation;
-    private final SequencedMap<RelativePath, Rest> resting = new LinkedHashMap<>();
+    private final SequencedMap<RelativePath, Rest> paused = new LinkedHashMap<>();
 
     /// The pause before the next read of a file.
     ///
     /// @param isAppended whether this node has appended to the file and has not verified the result yet
     private record Rest(Inode inode, long untilNanos, boolean isAppended) {}
 
-    GrowingFiles(FolderRoot root, Observation observation) {
-        this.root = root;
-        this.observation = observation;
+    GrowingFiles(ObservedFolder folder) {
+        this.folder = folder;
+        this.observation = folder.observation();
     }
 
     void onRead(RelativePath path, Inode inode, long tookNanos, long nowNanos) {
@@ -48,7 +47,7 @@ final class GrowingFiles {
     /// Schedules a delayed read of a file that this node has appended to, in order to verify the file's content.
     /// Further appends do not postpone that read.
     void onAppended(RelativePath path, Inode inode, long sizeBytes, long nowNanos) {
-        Rest rest = resting.get(path);
+        Rest rest = paused.get(path);
         if (rest == null || !rest.isAppended()) {
             put(
                     path,
@@ -57,9 +56,9 @@ final class GrowingFiles {
     }
 
     private void put(RelativePath path, Rest rest) {
-        resting.putLast(path, rest);
-        if (resting.size() > FILES_MAX) {
-            resting.pollFirstEntry();
+        paused.putLast(path, rest);
+        if (paused.size() > FILES_MAX) {
+            paused.pollFirstEntry();
         }
     }
 
@@ -68,7 +67,7 @@ final class GrowingFiles {
     ///
     /// @param isAwaited whether a `sync` barrier is waiting for the file
     long restNanos(RelativePath path, boolean isAwaited, long nowNanos) {
-        Rest rest = resting.get(path);
+        Rest rest = paused.get(path);
         if (rest == null) {
             return 0;
         }
@@ -77,7 +76,7 @@ final class GrowingFiles {
             if (!isAwaited && leftNanos > 0 && isAsObserved(path, observation.item(rest.inode()))) {
                 return leftNanos;
             }
-            resting.remove(path);
+            paused.remove(path);
             return 0;
         }
         boolean isUndecided = observation.isDiffering(rest.inode()) && leftNanos > -DECISION_NANOS_MAX;
@@ -86,26 +85,18 @@ final class GrowingFiles {
     }
 
     private boolean isAsObserved(RelativePath path, @Nullable Item known) {
-        try {
-            Stamp now = root.stat(path);
-            return known != null && now != null && now.isUnchangedSince(known.stamp());
-        } catch (IOException unreadable) {
-            return false;
-        }
+        Stamp now = folder.stat(path);
+        return known != null && now != null && now.isUnchangedSince(known.stamp());
     }
 
     private boolean isLonger(RelativePath path, @Nullable Item known) {
-        try {
-            Stamp now = root.stat(path);
-            return known != null
-                    && known.isRead()
-                    && known.stamp().sizeBytes() > SmallContents.EACH_BYTES_MAX
-                    && now != null
-                    && now.isLongerThan(known.stamp())
-                    && known.inode().equals(observation.recordedAt(path))
-                    && known.diskName().name().equals(path.name());
-        } catch (IOException unreadable) {
-            return false;
-        }
+        Stamp now = folder.stat(path);
+        return known != null
+                && known.isRead()
+                && known.stamp().sizeBytes() > SmallContents.EACH_BYTES_MAX
+                && now != null
+                && now.isLongerThan(known.stamp())
+                && known.inode().equals(observation.recordedAt(path))
+                && known.diskName().name().equals(path.name());
     }
 }

@@ -1,7 +1,6 @@
 package dev.lockstep.replication.scan;
 
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
@@ -9,7 +8,6 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.SpillingSet;
 import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.OptionalLong;
@@ -19,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// directories. The whole folder may be missing, so the counting is spread over several calls of [#step]. Only
 /// the control loop uses this class.
 final class MissingCount {
-    private final FolderRoot root;
+    private final ObservedFolder folder;
     private final FolderIndex index;
     private final Observation observation;
     private final SpillingSet<Inode> missed;
@@ -48,7 +46,7 @@ final class MissingCount {
     /// @param wasUnwatched whether the folder was not watched for a while, so that all missing files have to be
     ///     checked on disk
     MissingCount(ObservedFolder folder, SpillingSet<Inode> missed, SpillingSet<Inode> explained, boolean wasUnwatched) {
-        this.root = folder.root();
+        this.folder = folder;
         this.index = folder.index();
         this.observation = folder.observation();
         this.missed = missed;
@@ -113,7 +111,7 @@ final class MissingCount {
     ///
     /// This method checks the disk directly, because new files may not have been scanned yet.
     private void examine(IndexRecord record, RelativePath path) {
-        if (!exists(path)) {
+        if (folder.stat(path) == null) {
             missed.add(record.inode());
         } else if (record.content().isDirectory()) {
             open.addFirst(new Level(index.children(record.inode()), path));
@@ -133,14 +131,6 @@ final class MissingCount {
         count++;
         if (record.content().isDirectory()) {
             open.addFirst(new Level(index.children(record.inode()), null));
-        }
-    }
-
-    private boolean exists(RelativePath path) {
-        try {
-            return root.stat(path) != null;
-        } catch (IOException unreadable) {
-            return false;
         }
     }
 }

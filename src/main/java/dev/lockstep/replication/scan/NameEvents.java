@@ -92,7 +92,7 @@ public final class NameEvents {
         private final RelativePath path;
         private final Completion first;
         private final long sinceNanos;
-        private final boolean isOfVersion;
+
         private Completion last;
         private long key;
 
@@ -100,12 +100,11 @@ public final class NameEvents {
         /// finished. The value is 0 if `last` is final.
         private long drain;
 
-        private Event(RelativePath path, Completion first, Completion last, long sinceNanos, boolean isOfVersion) {
+        private Event(RelativePath path, Completion first, Completion last, long sinceNanos) {
             this.path = path;
             this.first = first;
             this.last = last;
             this.sinceNanos = sinceNanos;
-            this.isOfVersion = isOfVersion;
         }
 
         public RelativePath path() {
@@ -122,12 +121,6 @@ public final class NameEvents {
 
         public long sinceNanos() {
             return sinceNanos;
-        }
-
-        /// Returns whether this event represents a file version that was closed but never proposed. The next
-        /// version of the file is replicated in its place, even if a program still has the file open.
-        public boolean isOfVersion() {
-            return isOfVersion;
         }
 
         public boolean isCertain() {
@@ -202,24 +195,24 @@ public final class NameEvents {
         if (skipped != null) {
             end(skipped, position);
         }
-        add(new Event(path, first, position, clock.getAsLong(), false));
+        add(new Event(path, first, position, clock.getAsLong()));
     }
 
     /// Records a rename whose exact position in the order of local changes is unknown. The position is between
     /// `first` (when the file left the old path) and `last` (the latest position that a directory listing may
     /// give the new path).
     void underWay(RelativePath path, Completion first, Completion last) {
-        add(new Event(path, first, last, clock.getAsLong(), false));
+        add(new Event(path, first, last, clock.getAsLong()));
     }
 
     void attributesChanged(RelativePath path, Completion position) {
-        add(new Event(path, position, position, clock.getAsLong(), false));
+        add(new Event(path, position, position, clock.getAsLong()));
     }
 
     /// Records that a file was closed, and was then deleted, renamed or reopened before it could be proposed. The
     /// inotify event for the deletion, rename or reopening may still be in the kernel's queue.
     void skipped(ClosedFile file) {
-        Event event = new Event(file.path, file.first, file.closing, file.sinceNanos, true);
+        Event event = new Event(file.path, file.first, file.closing, file.sinceNanos);
         event.drain = drains.next();
         if (!openEnded.containsKey(file.path) && add(event)) {
             openEnded.put(file.path, event);
@@ -324,7 +317,7 @@ public final class NameEvents {
     private void write(ByteBuffer out, Event event) {
         PendingNames.COMPLETION.writer().accept(out, event.first);
         PendingNames.COMPLETION.writer().accept(out, event.last);
-        out.putLong(event.sinceNanos).putLong(event.key).putLong(event.drain).put((byte) (event.isOfVersion ? 1 : 0));
+        out.putLong(event.sinceNanos).putLong(event.key).putLong(event.drain);
         paths.writer().accept(out, event.path);
     }
 
@@ -334,8 +327,8 @@ public final class NameEvents {
         long sinceNanos = in.getLong();
         long key = in.getLong();
         long drain = in.getLong();
-        boolean isOfVersion = in.get() == 1;
-        Event event = new Event(paths.reader().apply(in), first, last, sinceNanos, isOfVersion);
+
+        Event event = new Event(paths.reader().apply(in), first, last, sinceNanos);
         event.key = key;
         event.drain = drain;
         return event;

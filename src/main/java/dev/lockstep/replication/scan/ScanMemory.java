@@ -12,7 +12,6 @@ import dev.lockstep.replication.scan.compare.PathProbe;
 import dev.lockstep.replication.scan.observed.FolderRules;
 import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
-import java.io.IOException;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
@@ -82,6 +81,7 @@ public final class ScanMemory {
     /// @return whether any change was returned
     public boolean putBackLater(Stream<PendingChange<Inode>> changes) {
         Completion first = order.queue().first(RelativePath.ROOT);
+        order.queue().earliest().findFirst().ifPresent(file -> order.hurry(file.path()));
         return putBack(changes.filter(change -> first.isBefore(change.span().last())), false);
     }
 
@@ -110,16 +110,13 @@ public final class ScanMemory {
     /// Returns whether nothing is in progress for the file, and a later scan will find it at the path. If an ancestor
     /// was renamed, the scan of the new name may have passed the file already.
     private boolean isAtRest(Item item, RelativePath path) {
-        try {
-            Stamp now = folder.undecided().contains(item.inode())
-                            || order.dirty().contains(path)
-                            || largeReads.paths().contains(path)
-                    ? null
-                    : folder.root().stat(path);
-            return now != null && now.isSameInode(item.stamp());
-        } catch (IOException unreadable) {
-            return false;
-        }
+
+        Stamp now = folder.undecided().contains(item.inode())
+                        || order.dirty().contains(path)
+                        || largeReads.paths().contains(path)
+                ? null
+                : folder.stat(path);
+        return now != null && now.isSameInode(item.stamp());
     }
 
     /// Returns the number of changes that have been returned to the queue so far.

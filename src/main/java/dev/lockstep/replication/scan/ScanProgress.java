@@ -15,7 +15,7 @@ final class ScanProgress {
     /// period in which the folder was not watched. Call this when that scan begins, and whenever it finds a
     /// changed file.
     void expectFiles(long nowNanos) {
-        findingUntilNanos = OptionalLong.of(nowNanos + OrderRules.PATIENCE_NANOS);
+        findingUntilNanos = OptionalLong.of(nowNanos + OrderRules.OVERTAKE_AFTER_NANOS);
     }
 
     /// Returns the current state of the scan.
@@ -39,6 +39,6 @@ final class ScanProgress {
     }
 
     private static boolean hasLasted(OptionalLong sinceNanos, long nowNanos) {
-        return sinceNanos.isPresent() && nowNanos - sinceNanos.getAsLong() >= OrderRules.PATIENCE_NANOS;
+        return sinceNanos.isPresent() && nowNanos - sinceNanos.getAsLong() >= OrderRules.OVERTAKE_AFTER_NANOS;
     }
 }

@@ -1,12 +1,17 @@
 package dev.lockstep.replication.scan;
 
 import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Invariant;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.order.OrderedDirectories;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.DirtyPaths.Use;
 import dev.lockstep.replication.scan.ScanMemory.Watermark;
+import dev.lockstep.replication.scan.UnreadWrites.Demand;
+import dev.lockstep.replication.scan.UnreadWrites.Writes;
 import dev.lockstep.replication.scan.compare.Background;
 import dev.lockstep.replication.scan.compare.FolderScanner;
 import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
@@ -63,6 +68,10 @@ public final class Scans {
 
     private static final long AHEAD_EVERY_NANOS = 50_000_000;
 
+    /// In an ordered directory, a new file up to this size is replicated while it is open. It is probably a log.
+    private static final long NEW_LOG_BYTES_MAX = 1 << 20;
+
+    private static final long KEPT_POLL_NANOS = 20_000_000;
     private static final Logger log = LoggerFactory.getLogger(Scans.class);
 
     private final FolderScanner scanner;
@@ -128,7 +137,7 @@ public final class Scans {
         this.scanner = scanner;
         this.observation = folder.observation();
         this.replacements = new Replacements(observation);
-        this.growing = new GrowingFiles(folder.root(), observation);
+        this.growing = new GrowingFiles(folder);
 
         this.folder = folder;
         this.memory = new ScanMemory(folder, order, scanner, largeReads);
@@ -143,7 +152,7 @@ public final class Scans {
         this.clock = clock;
         this.listings = new Listings(scanner.lister(), walk, background, events.listed(), renames::visited);
         this.missing = new MissingFiles(folder, events.hints(), walk, clock, events.drain(), this::take);
-        this.followUps = new FollowUps(folder, dirty, growing, missing, listings);
+        this.followUps = new FollowUps(folder.root(), dirty, growing, missing, listings, new ChangingFiles(folder));
     }
 
     // --- hints ---
@@ -169,6 +178,8 @@ public final class Scans {
                 order.movedTo(from, to, ++lastSequence);
                 dirty.now(from, lastSequence, clock.getAsLong(), Use.CLOSED);
                 renames.toRepeat(from, to).ifPresentOrElse(looks -> followDirectory(to, looks), () -> movedTo(to));
+                demandWritesBefore(from);
+                demandWritesBefore(to);
             }
             case Hint.EverythingDirty(String reason) -> {
                 log.atWarn().addKeyValue("reason", reason).log("inotify events were lost; rescanning the folder");
@@ -250,9 +261,7 @@ public final class Scans {
                 if (!dirty.contains(path)) {
                     begun.add(path);
                 }
-                dirty.whenSettled(
-                        path, ++lastSequence, clock.getAsLong(), cause == Hint.Cause.CREATED ? Use.CREATED : Use.OPEN);
-                order.written(path, lastSequence);
+                modified(path, cause == Hint.Cause.CREATED ? Use.CREATED : Use.OPEN);
             }
             case DELETED, MOVED_OUT -> {
                 if (cause == Hint.Cause.MOVED_OUT) {
@@ -264,9 +273,13 @@ public final class Scans {
                 missing.deleted(path);
                 boolean _ = walk.takeMade(path);
                 dirty.now(path, lastSequence, clock.getAsLong(), Use.CLOSED);
+                demandWritesBefore(path);
             }
             case CLOSED -> order.closed(path, ++lastSequence, Cause.WRITTEN);
-            case MOVED_IN -> order.closed(path, ++lastSequence, Cause.MOVED);
+            case MOVED_IN -> {
+                order.closed(path, ++lastSequence, Cause.MOVED);
+                demandWritesBefore(path);
+            }
             case ATTRIBUTES -> {
                 now(path, Use.NONE);
                 order.attributesChanged(path, lastSequence);
@@ -274,11 +287,31 @@ public final class Scans {
         }
     }
 
+    private void modified(RelativePath path, Use use) {
+        if (order.writes().demandFor(path) == Demand.NAME_CHANGE) {
+            dirty.later(path, ++lastSequence, clock.getAsLong(), 0, use);
+        } else {
+            dirty.whenSettled(path, ++lastSequence, clock.getAsLong(), use);
+        }
+        if (!isReserved(path)) {
+            order.modified(path, lastSequence);
+        }
+    }
+
+    /// Has the open files of an ordered directory read, because the path in it was renamed or deleted.
+    private void demandWritesBefore(RelativePath path) {
+        order.names()
+                .orderedAbove(path)
+                .ifPresent(directory -> order.writes()
+                        .demand(directory, open -> dirty.now(open, lastSequence, clock.getAsLong(), Use.CLOSED)));
+    }
+
     private void now(RelativePath path, Use use) {
         dirty.now(path, ++lastSequence, clock.getAsLong(), use);
     }
 
     public void now(RelativePath path) {
+        order.abandon(path);
         order.hurry(path);
         now(path, Use.NONE);
     }
@@ -435,7 +468,9 @@ public final class Scans {
         List<DirtyPaths.DirtyPath> due = dirty.take(nowNanos, AT_ONCE);
         for (DirtyPaths.DirtyPath one : due) {
             boolean isWritten = one.use().isWritten();
-            if (!awaited.contains(one.path(), one.sequence()) && isUnfinished(one.path(), one.use())) {
+            if (!awaited.contains(one.path(), one.sequence())
+                    && isUnfinished(one.path(), one.use())
+                    && !isReadWhileOpen(one.path())) {
                 dirty.whenFinished(one, nowNanos);
             } else {
                 compareOrPostpone(
@@ -450,6 +485,12 @@ public final class Scans {
             }
         }
         return !due.isEmpty();
+    }
+
+    private boolean isReadWhileOpen(RelativePath path) {
+        Stamp stamp = order.isOrdered(path) ? folder.stat(path) : null;
+        return stamp != null
+                && (stamp.sizeBytes() <= NEW_LOG_BYTES_MAX || order.writes().isDemanded(path) || order.isTracked(path));
     }
 
     private boolean walk() {
@@ -483,6 +524,28 @@ public final class Scans {
     }
 
     private void compareQueued(ScanQueue.Queued file, boolean isAhead) {
+        RelativePath path = file.path();
+        if ((dirty.mayBeOpen(path) || largeReads.paths().contains(path) || order.isReadVersionKept(path))
+                && order.isOrdered(path)) {
+            // The file cannot be read now, and the version that was read before must not take this position.
+            boolean isNamed = file.form() == ScanQueue.Queued.Form.NAMED_FILE && dirty.mayBeOpen(path);
+            order.queue().remove(path);
+            order.writes()
+                    .add(
+                            path,
+                            new Writes(
+                                    file.first(),
+                                    file.closing(),
+                                    isNamed ? Demand.NAME_CHANGE : Demand.SKIPPED_VERSION));
+            dirty.now(
+                    path,
+                    file.sequence(),
+                    clock.getAsLong(),
+                    dirty.mayBeOpen(path) && !isNamed && !awaited.contains(path, file.sequence())
+                            ? Use.NONE
+                            : Use.CLOSED);
+            return;
+        }
         order.take(file, isAhead);
         compare(file.path(), file.sequence(), file.cause());
         if (file.form() != ScanQueue.Queued.Form.DIRECTORY) {
@@ -568,10 +631,11 @@ public final class Scans {
             subtree(RelativePath.ROOT);
         }
         long nowNanos = clock.getAsLong();
-        long restNanos = growing.restNanos(path, awaited.contains(path, sequence), nowNanos);
-        if (restNanos > 0 && order.isAwaitedInOrder(path)) {
-            restNanos = growing.restNanos(path, true, nowNanos);
-        }
+        long restNanos = order.writes().paths().contains(path) && order.isReadVersionKept(path)
+                ? KEPT_POLL_NANOS
+                : order.isAwaitedInOrder(path)
+                        ? 0
+                        : growing.restNanos(path, awaited.contains(path, sequence), nowNanos);
         if (restNanos > 0) {
             dirty.later(path, sequence, nowNanos, restNanos, Use.CLOSED);
             return;
@@ -579,6 +643,7 @@ public final class Scans {
         long reviewed = changing().review(path, sequence, nowNanos);
         long pauseNanos = awaited.contains(path, reviewed) ? 0 : changing().restNanos(path, nowNanos);
         if (pauseNanos > 0) {
+            order.writes().remove(path);
             order.compared(new Walk.Visit(path, reviewed, cause), null, reviewed);
             dirty.later(path, reviewed, nowNanos, pauseNanos, Use.CLOSED);
         } else {
@@ -589,13 +654,25 @@ public final class Scans {
     private void compareNow(RelativePath path, long sequence, Cause cause, long nowNanos) {
         renames.compared(path);
         LargeReads.Finished large = largeReads.take(path);
-        ScanResult result = scanner.compare(path, cause);
+        boolean mayGrow = order.writes().demandFor(path) == Demand.NAME_CHANGE
+                || (order.writes().paths().contains(path)
+                        && order.isOrdered(path)
+                        && observation.recordedAt(path) != null);
+        ScanResult result = scanner.compare(path, cause, mayGrow);
+        if (!(result instanceof ScanResult.Unsettled
+                || (result instanceof ScanResult.Grown grown && grown.isBehind()))) {
+            order.readWrites(path);
+        }
         scanner.takeOtherLinks(other -> {
             order.hurry(other);
             dirty.now(other, sequence, nowNanos, Use.NONE);
         });
         Item item = result instanceof ScanResult.Unreadable ? null : scanner.observed(path);
         order.compared(new Walk.Visit(path, sequence, cause), item, lastSequence);
+        if (OrderedDirectories.isMarker(path.name())) {
+            // The directory may not have been known to be ordered when the events arrived.
+            demandWritesBefore(path);
+        }
         changing().compared(path, item, result, () -> ++lastSequence, nowNanos);
         if (result instanceof ScanResult.Large file) {
             read(path, sequence, file);
@@ -605,11 +682,12 @@ public final class Scans {
     }
 
     private void read(RelativePath path, long sequence, ScanResult.Large file) {
-        largeReads.begin(path, file, sequence, ++lastSequence, isRead -> {
+        long begunSequence = ++lastSequence;
+        largeReads.begin(path, file, sequence, begunSequence, isRead -> {
             if (isRead) {
                 dirty.now(path, sequence, clock.getAsLong(), Use.CLOSED);
             } else {
-                order.compared(new Walk.Visit(path, sequence, Cause.EVENT), null, sequence);
+                order.readFailed(path, begunSequence);
                 dirty.whenSettled(path, sequence, clock.getAsLong(), Use.NONE);
             }
         });
@@ -666,6 +744,7 @@ public final class Scans {
     public void checkInvariants() {
         dirty.checkInvariants();
         order.checkInvariants();
+        order.writes().paths().forEach(path -> Invariant.check(isPending(path), "a written file will be read", path));
     }
 
     /// Returns whether the path may have changed and is still waiting to be scanned.

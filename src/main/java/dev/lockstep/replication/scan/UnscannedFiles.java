@@ -65,7 +65,7 @@ public final class UnscannedFiles {
         if (firstBesideBulkCopy == null) {
             firstBesideBulkCopy = queue.outsideBulkCopy(BULK_FILES_MIN, _ -> true).stream()
                     .filter(one -> !one.closing().isListed() || !progress.isWalkLong())
-                    .filter(one -> nowNanos - one.sinceNanos() < OrderRules.PATIENCE_NANOS)
+                    .filter(one -> nowNanos - one.sinceNanos() < OrderRules.OVERTAKE_AFTER_NANOS)
                     .map(ScanQueue.Queued::closing)
                     .reduce(Completion.NEVER, Completion::min);
         }
@@ -86,8 +86,11 @@ public final class UnscannedFiles {
     ///
     /// @param own the path of the change; later versions at this path are ignored
     public boolean mayAnyPrecede(RelativePath own, Completion change, long horizon, RelativePath top) {
-        return superseded.computeIfAbsent(top, queue::superseded).isAnyBefore(change, own)
-                || mayAnyLatestPrecede(own, change, horizon, top);
+        return isAnySuperseded(own, change, top) || mayAnyLatestPrecede(own, change, horizon, top);
+    }
+
+    public boolean isAnySuperseded(RelativePath own, Completion change, RelativePath top) {
+        return superseded.computeIfAbsent(top, queue::superseded).isAnyBefore(change, own);
     }
 
     /// Like [#mayAnyPrecede], but considers only the latest version of each file below `top`.

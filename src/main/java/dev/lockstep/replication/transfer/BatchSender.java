@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +57,7 @@ final class BatchSender implements AutoCloseable {
     /// be sent.
     private static final int STREAMS_MAX = 2;
     private static final int WAITING_MAX = 4096;
-    /// The idle time after which the sender closes a stream. It is shorter than the receiver's idle timeout.
-    private static final long UNUSED_NANOS = Duration.ofSeconds(20).toNanos();
+
     static final Duration SILENCE_MAX = Duration.ofSeconds(3);
     /// How long the sender uses no batches for a peer that has failed to respond or does not support batches.
     private static final long AVOIDED_NANOS = Duration.ofSeconds(10).toNanos();
@@ -68,13 +68,15 @@ final class BatchSender implements AutoCloseable {
     private final PeerStreamLink link;
     private final ContentStore store;
     private final long silenceNanos;
+    private final Transfer.Threads threads;
     private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
     private final Set<Sender> running = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
     /// @param link opens a stream to a peer; must fail if the peer does not support batches
     /// @param silenceMax the time after which a peer that neither reads nor answers counts as unresponsive
-    BatchSender(PeerStreamLink link, ContentStore store, Duration silenceMax) {
+    BatchSender(PeerStreamLink link, ContentStore store, Duration silenceMax, Transfer.Threads threads) {
+        this.threads = threads;
         this.silenceNanos = silenceMax.toNanos();
         this.link = link;
         this.store = store;
@@ -113,7 +115,7 @@ final class BatchSender implements AutoCloseable {
         private int senders;
         private int unused;
         private Arrival refusal = Arrival.REFUSED;
-        private long refusedUntilNanos = System.nanoTime();
+        private long refusedUntilNanos = threads.clock().getAsLong();
 
         private Peer(NodeId id) {
             this.id = id;
@@ -122,7 +124,7 @@ final class BatchSender implements AutoCloseable {
         /// Queues a file content for the next batch, and returns empty. If the content cannot be sent in a
         /// batch now, returns the reason instead.
         private synchronized Optional<Arrival> add(Shipment item) {
-            if (isClosed || refusedUntilNanos - System.nanoTime() > 0) {
+            if (isClosed || refusedUntilNanos - threads.clock().getAsLong() > 0) {
                 return Optional.of(refusal);
             }
             if (waiting.size() >= WAITING_MAX) {
@@ -133,7 +135,9 @@ final class BatchSender implements AutoCloseable {
                 notify();
             } else if (senders < STREAMS_MAX) {
                 senders++;
-                running.add(new Sender(this));
+                Sender sender = new Sender(this);
+                running.add(sender);
+                threads.senders().execute(sender::run);
             }
             return Optional.empty();
         }
@@ -141,10 +145,14 @@ final class BatchSender implements AutoCloseable {
         /// Waits until files are queued, and returns the next batch. An empty list means that the sender
         /// thread should exit.
         private synchronized List<Shipment> next() throws InterruptedException {
-            long untilNanos = System.nanoTime() + UNUSED_NANOS;
+            long untilNanos =
+                    threads.clock().getAsLong() + threads.senderIdleMax().toNanos();
             unused++;
-            while (waiting.isEmpty() && !isClosed && untilNanos - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, untilNanos - System.nanoTime());
+            while (waiting.isEmpty()
+                    && !isClosed
+                    && untilNanos - threads.clock().getAsLong() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(
+                        this, untilNanos - threads.clock().getAsLong());
             }
             unused--;
             List<Shipment> batch = new ArrayList<>();
@@ -162,7 +170,7 @@ final class BatchSender implements AutoCloseable {
             List<Shipment> refused;
             synchronized (this) {
                 refusal = why;
-                refusedUntilNanos = System.nanoTime() + AVOIDED_NANOS;
+                refusedUntilNanos = threads.clock().getAsLong() + AVOIDED_NANOS;
                 refused = List.copyOf(waiting);
                 waiting.clear();
             }
@@ -178,16 +186,13 @@ final class BatchSender implements AutoCloseable {
     /// A thread that sends batches one after another over one stream.
     private final class Sender {
         private final Peer peer;
-        private final Thread thread;
+        private final CountDownLatch ended = new CountDownLatch(1);
         private volatile @Nullable Stream stream;
         private volatile int batchesEnded;
         private volatile long movedNanos;
 
         private Sender(Peer peer) {
             this.peer = peer;
-            // This is a platform thread, because reading files would block the carrier of a virtual thread.
-            this.thread =
-                    Thread.ofPlatform().daemon().name("batches-" + peer.id).start(this::run);
         }
 
         private void run() {
@@ -201,12 +206,13 @@ final class BatchSender implements AutoCloseable {
             } finally {
                 closeStream();
                 running.remove(this);
+                ended.countDown();
             }
         }
 
         private void send(List<Shipment> next, ByteBuffer buffer) {
             int number = batchesEnded;
-            movedNanos = System.nanoTime();
+            movedNanos = threads.clock().getAsLong();
             watch(number, next, silenceNanos);
             try (var _ = store.stay()) {
                 Stream open = stream;
@@ -240,7 +246,7 @@ final class BatchSender implements AutoCloseable {
 
         private void watch(int number, List<Shipment> watched, long nanos) {
             CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS).execute(() -> {
-                long left = movedNanos + silenceNanos - System.nanoTime();
+                long left = movedNanos + silenceNanos - threads.clock().getAsLong();
                 if (batchesEnded == number && left > 0) {
                     watch(number, watched, left);
                 } else if (batchesEnded == number) {
@@ -291,7 +297,7 @@ final class BatchSender implements AutoCloseable {
             ByteBuffer first = ByteBuffer.allocate(1);
             do {
                 from.read(first.clear());
-                movedNanos = System.nanoTime();
+                movedNanos = threads.clock().getAsLong();
             } while (first.get(0) == WORKING);
             ByteBuffer answers = ByteBuffer.allocate(count).put(first.flip());
             from.read(answers);
@@ -348,7 +354,7 @@ final class BatchSender implements AutoCloseable {
         private void flush(Stream to, ByteBuffer buffer) throws IOException {
             if (buffer.flip().hasRemaining()) {
                 to.write(buffer);
-                movedNanos = System.nanoTime();
+                movedNanos = threads.clock().getAsLong();
             }
             buffer.clear();
         }
@@ -367,7 +373,7 @@ final class BatchSender implements AutoCloseable {
             for (Sender sender : running) {
                 // Wait for the thread, because it may still be reading files, and the folder is about to be
                 // closed.
-                sender.thread.join(CLOSING_MAX);
+                boolean _ = sender.ended.await(CLOSING_MAX.toNanos(), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException hurried) {
             Thread.currentThread().interrupt();

@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// The entry point of this package. Sends file contents to peers through [QuorumWrites], fetches them through
@@ -72,7 +73,16 @@ public final class Transfer implements PeerContents, AutoCloseable {
     /// @param workers runs tasks that block
     /// @param afterPause runs a task about a second later
     /// @param stop interrupts the workers
-    public record Threads(Executor workers, Executor afterPause, Runnable stop) {
+    /// @param senders runs the senders of batches, which read files and would block the carrier of a virtual
+    ///     thread
+    /// @param senderIdleMax how long an idle sender keeps its stream. The receiver waits longer
+    public record Threads(
+            Executor workers,
+            Executor afterPause,
+            Runnable stop,
+            Executor senders,
+            Duration senderIdleMax,
+            LongSupplier clock) {
         public static Threads virtual() {
             ExecutorService workers = Executors.newThreadPerTaskExecutor(
                     Thread.ofVirtual().name("transfer-", 0).factory());
@@ -84,7 +94,12 @@ public final class Transfer implements PeerContents, AutoCloseable {
                 }
             };
             return new Threads(
-                    untilStopped, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS), workers::shutdownNow);
+                    untilStopped,
+                    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS),
+                    workers::shutdownNow,
+                    task -> Thread.ofPlatform().daemon().name("batches").start(task),
+                    Duration.ofSeconds(20),
+                    System::nanoTime);
         }
     }
 
@@ -108,9 +123,10 @@ public final class Transfer implements PeerContents, AutoCloseable {
         this.store = store;
         NetworkLinks lines = reach.lines();
         Map<Digest, CompletableFuture<Void>> underWay = new ConcurrentHashMap<>();
-        SendPermits permits = new SendPermits(link, System::nanoTime);
+        SendPermits permits = new SendPermits(link, threads.clock());
         this.streams = new ContentStreams(opener, store, new BatchReceiver(store, underWay), permits);
-        this.batchSender = new BatchSender(peer -> openForBatches(opener, peer), store, BatchSender.SILENCE_MAX);
+        this.batchSender =
+                new BatchSender(peer -> openForBatches(opener, peer), store, BatchSender.SILENCE_MAX, threads);
         SourceChoice sources =
                 new SourceChoice(self, voters, reach.witness(), () -> readers.get(), link, lines, permits);
         this.pulls = new Pulls(link, lines, streams);

@@ -68,7 +68,8 @@ final class BatchSenderTest {
             Transfer.Reach reach =
                     new Transfer.Reach(() -> nodes, Optional::empty, link, new NetworkLinks(System::nanoTime));
             Transfer.Threads real = Transfer.Threads.virtual();
-            Transfer.Threads threads = new Transfer.Threads(real.workers(), afterPause, real.stop());
+            Transfer.Threads threads = new Transfer.Threads(
+                    real.workers(), afterPause, real.stop(), real.senders(), real.senderIdleMax(), real.clock());
             transfers.put(id, new Transfer(id, reach, Optional.of(this::open), side.store, threads));
         }
     }
@@ -271,8 +272,11 @@ final class BatchSenderTest {
         start(3);
         Content.File content = save(1).getFirst();
         CompletableFuture<Void> released = new CompletableFuture<>();
-        try (BatchSender batches =
-                new BatchSender(_ -> Side.connect(_ -> released.join()), side(1).store, Duration.ofMillis(50))) {
+        try (BatchSender batches = new BatchSender(
+                _ -> Side.connect(_ -> released.join()),
+                side(1).store,
+                Duration.ofMillis(50),
+                Transfer.Threads.virtual())) {
             assertThat(batches.send(node(2), content, Optional.empty()).get(30, TimeUnit.SECONDS))
                     .isEqualTo(BatchSender.Arrival.SILENT);
             assertThat(batches.send(node(2), content, Optional.empty()))
@@ -295,8 +299,8 @@ final class BatchSenderTest {
                 side(2).store,
                 intake,
                 new SendPermits((_, _, _, _) -> new CompletableFuture<>(), System::nanoTime));
-        try (BatchSender batches =
-                new BatchSender(_ -> Side.connect(streams::serve), side(1).store, Duration.ofSeconds(30))) {
+        try (BatchSender batches = new BatchSender(
+                _ -> Side.connect(streams::serve), side(1).store, Duration.ofSeconds(30), Transfer.Threads.virtual())) {
             assertThat(batches.send(node(2), content, Optional.empty()).get(30, TimeUnit.SECONDS))
                     .isEqualTo(BatchSender.Arrival.REFUSED);
             underWay.clear();

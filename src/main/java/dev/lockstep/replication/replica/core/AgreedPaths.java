@@ -7,6 +7,7 @@ import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.Provenance;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
@@ -140,7 +141,13 @@ public final class AgreedPaths {
                         .filter(one -> !one.content().isDirectory())
                         .map(index::path);
         return path.flatMap(this::orderedAbove)
-                .map(directory -> OptionalInt.of(directory.hashCode()))
+                .map(directory -> OptionalInt.of(DeferredEntries.key(directory, entry != null && isLog(entry))))
                 .orElse(OptionalInt.empty());
+    }
+
+    /// Returns whether the entry's current version was read from an open file, or was made by appending.
+    public boolean isLog(Entry entry) {
+        Provenance written = catalog.read(view -> view.provenance(entry));
+        return written.isUnfinished() || written.grownSince().isPresent();
     }
 }

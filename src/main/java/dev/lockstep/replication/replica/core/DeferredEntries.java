@@ -17,6 +17,7 @@ import dev.lockstep.disk.index.Workspace;
 import dev.lockstep.replication.order.DirectoriesAbove;
 import dev.lockstep.replication.reconcile.Arrivals;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The entries of the [Backlog] that do not fit into memory, sorted by their revisions. They still have to be
@@ -289,11 +291,22 @@ public final class DeferredEntries {
         return isAhead(position) ? Optional.ofNullable(predecessors.get(node)) : Optional.empty();
     }
 
-    public Optional<Deferred> firstIn(RelativePath orderedDirectory) {
-        return ordered.after(new InDirectory(orderedDirectory.hashCode(), Position.START), 1).stream()
-                .filter(first -> first.directory() == orderedDirectory.hashCode())
+    static int key(RelativePath orderedDirectory, boolean isLog) {
+        return 2 * orderedDirectory.hashCode() + (isLog ? 1 : 0);
+    }
+
+    /// Returns the earliest log, or the earliest other entry, of an ordered directory.
+    public Optional<Deferred> firstIn(RelativePath orderedDirectory, boolean isLog) {
+        return ordered.after(new InDirectory(key(orderedDirectory, isLog), Position.START), 1).stream()
+                .filter(first -> first.directory() == key(orderedDirectory, isLog))
                 .findFirst()
                 .map(first -> inOrder.get(first.position()));
+    }
+
+    public Optional<Deferred> firstIn(RelativePath orderedDirectory) {
+        return Stream.of(false, true)
+                .flatMap(isLog -> firstIn(orderedDirectory, isLog).stream())
+                .min(Comparator.comparing(Deferred::position));
     }
 
     /// Returns whether a file or symlink that was committed up to `logIndex` is still deferred. Entries that this

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Finds the files that take longer than [OrderRules#PATIENCE_NANOS] to transfer, even on an idle link.
+/// Finds the files that take longer than [OrderRules#OVERTAKE_AFTER_NANOS] to transfer, even on an idle link.
 ///
 /// Only a lower and an upper estimate of the link's speed are known. If a file is slow at the lower estimate
 /// only, it counts as slow once its transfer has really taken that long. The elapsed time is divided among
 /// concurrent transfers in proportion to their sizes. Only the control loop uses this class.
 public final class SlowFiles<K> {
-    private static final long SECONDS = OrderRules.PATIENCE_NANOS / 1_000_000_000L;
+    private static final long SECONDS = OrderRules.OVERTAKE_AFTER_NANOS / 1_000_000_000L;
 
     private final Supplier<LinkSpeed> link;
     private Map<K, Long> takenNanos = Map.of();
@@ -49,7 +49,7 @@ public final class SlowFiles<K> {
             takenNanos.put(file, taken);
             if (isCertainlyLong(size)
                     || taken > OrderRules.SLOW_NANOS_MAX
-                    || (size > SECONDS * speed.leastBytesPerSecond() && taken > OrderRules.PATIENCE_NANOS)) {
+                    || (size > SECONDS * speed.leastBytesPerSecond() && taken > OrderRules.OVERTAKE_AFTER_NANOS)) {
                 found.add(file);
             }
         });

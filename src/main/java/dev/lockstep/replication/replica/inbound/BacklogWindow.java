@@ -7,10 +7,8 @@ import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
-import dev.lockstep.replication.replica.core.AgreedPaths;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.DeferredEntries;
 import dev.lockstep.replication.replica.core.DeferredEntries.Position;
@@ -18,7 +16,6 @@ import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.IncomingChanges;
 import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.core.TurnTaker;
-import dev.lockstep.replication.scan.observed.Observation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,13 +51,11 @@ public final class BacklogWindow implements TurnTaker {
 
     private static final long PAUSE_NANOS_MAX = 300_000_000_000L;
 
+    private final FolderTrees trees;
     private final Catalog catalog;
-    private final FolderIndex index;
-    private final Observation observation;
 
     private final Backlog backlog;
     private final IncomingChanges incoming;
-    private final AgreedPaths agreed;
     private final DeferredEntries deferred;
     private final Steps steps;
     private final PlacementProblems problems;
@@ -86,12 +81,10 @@ public final class BacklogWindow implements TurnTaker {
     /// @param isFirstScanDone tells whether the first scan has ended. No further entries are loaded into memory
     ///     until then, because the scan may find that the folder already has the files
     public BacklogWindow(FolderTrees trees, Steps steps, PlacementProblems problems, BooleanSupplier isFirstScanDone) {
+        this.trees = trees;
         this.catalog = trees.catalog();
-        this.index = trees.index();
-        this.observation = trees.observation();
 
         this.backlog = trees.backlog();
-        this.agreed = trees.agreed();
         this.incoming = trees.incoming();
         this.deferred = incoming.deferred();
         this.steps = steps;
@@ -163,7 +156,8 @@ public final class BacklogWindow implements TurnTaker {
     private List<Position> deferrable() {
         return incoming.inState(state -> state != RemoteChange.Suspended.AWAITING_DIRECTORY).stream()
                 .filter(id -> !id.equals(EntryId.ROOT))
-                .filter(id -> index.of(id).stream().map(IndexRecord::inode).allMatch(this::isUnchanged))
+                .filter(id ->
+                        trees.index().of(id).stream().map(IndexRecord::inode).allMatch(this::isUnchanged))
                 .map(id -> new Position(
                         incoming.range(
                                         id,
@@ -176,15 +170,19 @@ public final class BacklogWindow implements TurnTaker {
     }
 
     private boolean isUnchanged(Inode file) {
-        return !observation.isDiffering(file) && !backlog.outgoing().contains(file) && observation.item(file) != null;
+        return !trees.observation().isDiffering(file)
+                && !backlog.outgoing().contains(file)
+                && trees.observation().item(file) != null;
     }
 
     private DeferredEntries.Deferred takeOut(Position position, @Nullable Entry entry, Optional<Problem> refusal) {
         EntryId id = position.id();
         DeferredEntries.Followers followers = problems.isOpen(id, refusal)
                 ? DeferredEntries.Followers.NONE
-                : DeferredEntries.Followers.of(entry, index.main(id));
-        OptionalInt ordered = steps.order().isPassedOver(id) ? OptionalInt.empty() : agreed.orderedKey(id);
+                : DeferredEntries.Followers.of(entry, trees.index().main(id));
+        OptionalInt ordered = steps.order().isPassedOver(id)
+                ? OptionalInt.empty()
+                : trees.agreed().orderedKey(id);
         Optional<RemoteChange.Since> since = Optional.ofNullable(incoming.since(id));
         steps.forget(id);
         backlog.dropFilesOf(id);

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// Obtains the file contents that have to be written to the folder. Each file content is either downloaded from
 /// another node, or copied from another local disk. Small files are downloaded in batches and kept in memory.
 /// Only the control loop uses this class.
-final class Fetches {
+public final class Fetches {
     private static final int ALONE_MAX = 64;
     private static final int WAITING_MAX = 8192;
     /// The maximum total size of the small files that are being downloaded, or have arrived since the last
@@ -61,7 +61,7 @@ final class Fetches {
     /// @param keys the [StepRetries] keys of the reconciliation steps that are waiting for this download
     private record Wanted(RelativePath path, Set<RetryKey> keys) {}
 
-    Fetches(ContentStore contents, PeerContents peers, StepRetries retries, Background background) {
+    public Fetches(ContentStore contents, PeerContents peers, StepRetries retries, Background background) {
         this.contents = contents;
         this.peers = peers;
         this.retries = retries;

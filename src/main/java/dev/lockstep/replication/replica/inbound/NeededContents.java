@@ -6,50 +6,21 @@ import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.index.DiskName;
-import dev.lockstep.replication.materialize.Locations;
 import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.PendingChange;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Step;
-import dev.lockstep.replication.replica.core.AgreedPaths;
-import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
-import dev.lockstep.replication.scan.compare.Background;
-import dev.lockstep.replication.transfer.PeerContents;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when to download the file content that a reconciliation step needs. The step is held back until the
 /// content has arrived. Only the control loop uses this class.
-public final class NeededContents {
-
-    private final Locations locations;
-    private final Backlog backlog;
-    private final AgreedPaths agreed;
-    private final ContentStore contents;
-    private final StepRetries retries;
-
-    private final Fetches fetches;
-
-    public NeededContents(
-            FolderTrees trees, ContentStore contents, PeerContents peers, StepRetries retries, Background background) {
-
-        this.locations = trees.locations();
-        this.backlog = trees.backlog();
-        this.agreed = trees.agreed();
-        this.contents = contents;
-        this.retries = retries;
-
-        this.fetches = new Fetches(contents, peers, retries, background);
-    }
-
-    Fetches fetches() {
-        return fetches;
-    }
+public record NeededContents(FolderTrees trees, ContentStore contents, StepRetries retries, Fetches fetches) {
 
     /// Starts downloading a file in an ordered directory. Call this before any step of the reconciliation plan
     /// runs.
@@ -84,7 +55,7 @@ public final class NeededContents {
     /// Returns whether the download of the entry's file content was already requested. That is the case if the
     /// previous reconciliation plan held back this entry, and the content has not changed since.
     boolean wasRequested(Entry entry) {
-        return backlog.incoming()
+        return trees.incoming()
                 .held(entry.id())
                 .map(one -> one.change().subject())
                 .filter(before -> before.step() != null
@@ -102,7 +73,7 @@ public final class NeededContents {
         if (!(step instanceof Step.Create create)
                 || !(entry.content() instanceof Content.File file)
                 || file.inlineBytes() == 0
-                || backlog.incoming().isInOrder(entry.id())
+                || trees.incoming().isInOrder(entry.id())
                 || retries.isWaiting(RetryKey.of(entry.id()))
                 || fetches.isFull()
                 || contents.inline().get(file.digest()) != null) {
@@ -117,7 +88,7 @@ public final class NeededContents {
     /// Downloads a file in advance, while it is still waiting for earlier changes. Files are thus downloaded in
     /// parallel, although they are written to the folder one after another.
     void prefetch(Entry entry, DiskName diskName) {
-        RelativePath path = locations.path(diskName);
+        RelativePath path = trees.locations().path(diskName);
         if (entry.content() instanceof Content.File file
                 && path != null
                 && contents.inline().get(file.digest()) == null) {
@@ -146,11 +117,11 @@ public final class NeededContents {
     /// have to wait for is not excluded.
     void pauseIfFetched(Content.File content, RetryKey key) {
         if (key instanceof RetryKey.OfEntry(EntryId id)
-                && !backlog.incoming().isInOrder(id)
-                && !agreed.orderedKey(id).isPresent()
+                && !trees.incoming().isInOrder(id)
+                && !trees.agreed().orderedKey(id).isPresent()
                 && fetches.joinFetch(content, key)) {
-            backlog.incoming().suspend(id, RemoteChange.Suspended.DOWNLOADING);
-            backlog.dropFilesOf(id);
+            trees.incoming().suspend(id, RemoteChange.Suspended.DOWNLOADING);
+            trees.backlog().dropFilesOf(id);
         }
     }
 

@@ -4,13 +4,9 @@ import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.Problem;
-import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.replication.replica.core.FolderTrees;
-import dev.lockstep.replication.replica.core.IncomingChanges;
 import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
-import dev.lockstep.replication.scan.ChangingFiles;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -19,26 +15,10 @@ import java.util.stream.Stream;
 
 /// Explains why a committed entry has not been written to the folder yet, and whether the delay is likely to end
 /// by itself. This class changes no state. Only the control loop uses it.
-public final class PlacementProblems {
+public record PlacementProblems(FolderTrees trees, StepRetries retries, PlacingOrder order, LocalEdits edits) {
     static final String OPEN = "a program has it open for writing";
 
     private static final String BEHIND = "it waits for ";
-
-    private final Catalog catalog;
-    private final FolderIndex index;
-    private final IncomingChanges incoming;
-    private final StepRetries retries;
-    private final PlacingOrder order;
-    private final LocalEdits edits;
-
-    public PlacementProblems(FolderTrees trees, StepRetries retries, PlacingOrder order, ChangingFiles changing) {
-        this.catalog = trees.catalog();
-        this.index = trees.index();
-        this.incoming = trees.incoming();
-        this.retries = retries;
-        this.order = order;
-        this.edits = new LocalEdits(catalog, index, trees.observation(), changing);
-    }
 
     /// Returns whether the entry is waiting for a program to close its file.
     ///
@@ -52,7 +32,7 @@ public final class PlacementProblems {
     /// 500 ms is ignored.
     boolean isUnderWay(EntryId id) {
         return (!order.isBlocked(id) || retries.isExplained(RetryKey.of(id)))
-                && RetryKey.all(id, index)
+                && RetryKey.all(id, trees.index())
                         .anyMatch(key -> retries.isWaiting(key)
                                 && (retries.isExplained(key)
                                         ? retries.refusal(key).isEmpty()
@@ -65,7 +45,7 @@ public final class PlacementProblems {
     public long passableIndex(long handledIndex, Set<EntryId> waiting) {
         long lowest = handledIndex;
         for (EntryId id : waiting) {
-            long before = incoming.indexBefore(id);
+            long before = trees.incoming().indexBefore(id);
             if (before < lowest && refusal(id).isEmpty()) {
                 lowest = edits.isPassable(id) ? lowest : before;
             }
@@ -79,7 +59,7 @@ public final class PlacementProblems {
         return !isAnyRefused()
                 ? List.of()
                 : waiting.stream()
-                        .filter(id -> incoming.indexBefore(id) < logIndex)
+                        .filter(id -> trees.incoming().indexBefore(id) < logIndex)
                         .flatMap(id -> refusal(id).stream())
                         .distinct()
                         .sorted(Comparator.comparing(Problem::path))
@@ -96,11 +76,11 @@ public final class PlacementProblems {
         Optional<Problem> own = ownRefusal(id).or(() -> behindRefusal(id));
         return own.isPresent()
                 ? own
-                : catalog.read(view -> {
+                : trees.catalog().read(view -> {
                     Entry entry = view.entry(id);
                     while (entry != null
                             && !entry.parent().equals(EntryId.ROOT)
-                            && index.main(entry.parent()) == null) {
+                            && trees.index().main(entry.parent()) == null) {
                         Optional<Problem> above = ownRefusal(entry.parent());
                         if (above.isPresent()) {
                             return above;
@@ -116,7 +96,8 @@ public final class PlacementProblems {
     private Optional<Problem> behindRefusal(EntryId id) {
         return order.blocker(id)
                 .flatMap(this::ownRefusal)
-                .flatMap(cause -> incoming.held(id)
+                .flatMap(cause -> trees.incoming()
+                        .held(id)
                         .map(one -> new Problem(
                                 one.change().path(),
                                 cause.reason().startsWith(BEHIND)
@@ -125,26 +106,23 @@ public final class PlacementProblems {
     }
 
     private Optional<Problem> ownRefusal(EntryId id) {
-        return RetryKey.all(id, index)
+        return RetryKey.all(id, trees.index())
                 .flatMap(key -> retries.refusal(key).stream())
                 .findFirst()
-                .or(() -> incoming.deferred().refusal(id));
+                .or(() -> trees.incoming().deferred().refusal(id));
     }
 
     private boolean isAnyRefused() {
-        return retries.isAnyExplained() || incoming.deferred().isAnyRefused();
+        return retries.isAnyExplained() || trees.incoming().deferred().isAnyRefused();
     }
 
     /// Returns the entries that cannot be written to the folder, followed by the entries that are blocked behind
     /// them.
     public List<Problem> unplaceable(int limit) {
         List<Problem> own = retries.problems(limit);
-        Stream<Problem> behind =
-                isAnyRefused() ? incoming.window().stream().flatMap(id -> behindRefusal(id).stream()) : Stream.empty();
+        Stream<Problem> behind = isAnyRefused()
+                ? trees.incoming().window().stream().flatMap(id -> behindRefusal(id).stream())
+                : Stream.empty();
         return Stream.concat(own.stream(), behind).limit(limit).toList();
-    }
-
-    public LocalEdits edits() {
-        return edits;
     }
 }

@@ -4,7 +4,6 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.OrderPass;
@@ -15,7 +14,6 @@ import dev.lockstep.replication.order.PendingChange.ChangeKind;
 import dev.lockstep.replication.order.UnplannedChanges;
 import dev.lockstep.replication.reconcile.Reconciler;
 import dev.lockstep.replication.reconcile.Step;
-import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.IncomingChanges;
 import dev.lockstep.replication.replica.core.RemoteChange;
@@ -50,9 +48,7 @@ public final class PlacingOrder {
     private static final int PAUSE = 10;
 
     private final FolderTrees trees;
-    private final Backlog backlog;
     private final IncomingChanges incoming;
-    private final FolderIndex index;
     private final StepRetries retries;
     private final LongSupplier clock;
     private final SlowFiles<EntryId> longFiles;
@@ -70,9 +66,7 @@ public final class PlacingOrder {
 
     public PlacingOrder(FolderTrees trees, PeerContents peers, StepRetries retries, LongSupplier clock) {
         this.trees = trees;
-        this.backlog = trees.backlog();
         this.incoming = trees.incoming();
-        this.index = trees.index();
         this.retries = retries;
         this.clock = clock;
         this.longFiles = new SlowFiles<>(peers::fetchingSpeed);
@@ -101,7 +95,7 @@ public final class PlacingOrder {
     /// Returns whether a comparison of the folder index with the catalog is running and began less than 2 s ago.
     boolean isComparing() {
         return comparingSinceNanos.isPresent()
-                && clock.getAsLong() - comparingSinceNanos.getAsLong() < OrderRules.PATIENCE_NANOS;
+                && clock.getAsLong() - comparingSinceNanos.getAsLong() < OrderRules.OVERTAKE_AFTER_NANOS;
     }
 
     // --- the verdicts of the last pass ---
@@ -151,7 +145,7 @@ public final class PlacingOrder {
         private boolean hasDeletion;
 
         private Pass(Reconciler.Plan plan) {
-            comparingSinceNanos = backlog.isComplete()
+            comparingSinceNanos = trees.backlog().isComplete()
                     ? OptionalLong.empty()
                     : OptionalLong.of(comparingSinceNanos.orElse(begunNanos));
             this.changes = new RemoteChanges(trees, plan, PlacingOrder.this, begunNanos);
@@ -165,8 +159,9 @@ public final class PlacingOrder {
         ///
         /// @return false if the step is not subject to ordering, in which case the caller runs it immediately
         boolean add(Step step) {
-            IndexRecord record =
-                    step instanceof Step.OnItem one ? index.record(one.item().inode()) : null;
+            IndexRecord record = step instanceof Step.OnItem one
+                    ? trees.index().record(one.item().inode())
+                    : null;
             Entry entry = step instanceof Step.Create create
                     ? create.entry()
                     : record == null ? null : changes.entry(record.id());
@@ -233,7 +228,8 @@ public final class PlacingOrder {
         private void addWithoutStep(EntryId id) {
             boolean isOfInterest = !id.equals(EntryId.ROOT) && (hasDeletion || !incoming.is(id, Suspended.DOWNLOADING));
             if (isOfInterest && described.add(id)) {
-                changes.describe(new Lacking(id, changes.entry(id), index.main(id), null))
+                changes.describe(
+                                new Lacking(id, changes.entry(id), trees.index().main(id), null))
                         .ifPresent(pending::add);
             }
         }
@@ -289,7 +285,8 @@ public final class PlacingOrder {
         /// Returns whether the entry's name or content still differs from the catalog after a successful
         /// reconciliation step.
         boolean needsAnotherStep(Lacking lacking) {
-            IndexRecord record = lacking.step() instanceof Step.OnItem ? index.main(lacking.id()) : null;
+            IndexRecord record =
+                    lacking.step() instanceof Step.OnItem ? trees.index().main(lacking.id()) : null;
             return lacking.entry() != null && record != null && changes.isPending(lacking.entry(), record);
         }
 

@@ -108,8 +108,9 @@ final class RemoteChanges {
             // Outside ordered directories, no change waits for a removal.
             return Optional.empty();
         }
-        ChangeKind kind =
-                entry == null || isRemoval ? ofRemoval(entry, Objects.requireNonNull(record)) : kind(lacking, entry);
+        ChangeKind kind = entry == null || isRemoval
+                ? ofRemoval(entry, Objects.requireNonNull(record))
+                : kind(lacking, entry, ordered.isPresent());
         if (isRemovedLater && kind == ChangeKind.OTHER) {
             // A new entry needs this name, so the file is removed when that entry is written.
             return Optional.empty();
@@ -129,7 +130,7 @@ final class RemoteChanges {
         return !record.content().equals(entry.content()) || !UpToDate.hasPath(record, entry, index::main);
     }
 
-    private ChangeKind kind(Lacking lacking, Entry entry) {
+    private ChangeKind kind(Lacking lacking, Entry entry, boolean isOrdered) {
         IndexRecord record = lacking.record();
         if (entry.content().isDirectory()) {
             return record == null ? ChangeKind.NEW_DIRECTORY : ChangeKind.OTHER;
@@ -137,16 +138,21 @@ final class RemoteChanges {
         if (entry.content() instanceof Content.Symlink) {
             return LockFiles.isOne(entry.name(), entry.content()) ? ChangeKind.OTHER : ChangeKind.SYMLINK;
         }
+        if (isOrdered && trees.agreed().isLog(entry)) {
+            return ChangeKind.APPEND;
+        }
         // New local files wait for the ignore rules, so the rules file must not wait for other files.
         boolean isRules = entry.parent().equals(EntryId.ROOT) && entry.name().equals(IgnoreRules.FILE);
-        if (isRules || !backlog.incoming().isInOrder(lacking.id()) || conditions.isFailing(lacking.id())) {
+        if (isRules
+                || !(isOrdered || backlog.incoming().isInOrder(lacking.id()))
+                || conditions.isFailing(lacking.id())) {
             return ChangeKind.OTHER;
         }
         if (record == null) {
             return ChangeKind.NEW_FILE;
         }
         if (!UpToDate.hasPath(record, entry, index::main)) {
-            return Rotation.is(record.diskName().name(), entry.name()) ? ChangeKind.OTHER : ChangeKind.NEW_FILE;
+            return Rotation.is(record.diskName().name(), entry.name()) ? ChangeKind.OTHER : isOrdered ? ChangeKind.EDIT : ChangeKind.NEW_FILE;
         }
         return record.content().equals(entry.content()) ? ChangeKind.OTHER : ChangeKind.EDIT;
     }
@@ -287,13 +293,18 @@ final class RemoteChanges {
             deferredHeads.put(refusal.get().path(), head.orElseThrow().id());
             return Optional.of(new Obstacle(refusal.get().path(), HoldReason.UNWRITABLE));
         }
-        if (head.isEmpty()
-                && change.kind() == ChangeKind.DELETION
-                && deferred.isAnyArriving(last.sequence())
-                && change.ordered()
-                        .flatMap(directory -> firstDeferred.getOrDefault(directory, Optional.empty()))
-                        .isPresent()) {
-            return Optional.of(new Obstacle(change.path(), HoldReason.DELETED_LAST));
+        boolean needsLaterVersion = change.kind() == ChangeKind.DELETION
+                ? deferred.isAnyArriving(last.sequence() + 1)
+                        && change.ordered()
+                                .flatMap(directory -> firstDeferred.getOrDefault(directory, Optional.empty()))
+                                .isPresent()
+                : change.kind() != ChangeKind.APPEND
+                        && change.subject().step() instanceof Step.OnItem && change.subject().entry() != null
+                        && change.ordered()
+                                .flatMap(directory -> deferred.firstIn(directory, true))
+                                .isPresent();
+        if (head.isEmpty() && needsLaterVersion) {
+            return Optional.of(new Obstacle(change.path(), HoldReason.SKIPPED_VERSIONS));
         }
         boolean isBehind = head.isPresent()
                 || (!backlog.isComplete() && (change.ordered().isPresent() || change.kind() == ChangeKind.DELETION))

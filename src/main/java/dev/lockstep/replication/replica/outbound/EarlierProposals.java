@@ -4,14 +4,10 @@ import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.Outcome;
 import dev.lockstep.base.model.Receipt;
-import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.ProposalRecord;
 import dev.lockstep.replication.replica.core.FolderTrees;
-import dev.lockstep.replication.replica.core.OutgoingChanges;
-import dev.lockstep.replication.scan.observed.Observation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,22 +20,16 @@ import java.util.function.Consumer;
 /// such a proposal, the next edit of the same file would cause a conflict. Once the current run has opened its
 /// Raft client session, no earlier proposal can be committed any more.
 final class EarlierProposals {
+    private final FolderTrees trees;
     private final NodeId node;
-    private final Catalog catalog;
-    private final FolderIndex index;
-    private final Observation observation;
-    private final OutgoingChanges files;
     private final Outcomes records;
     private final Consumer<IndexRecord> changed;
     private final Map<OperationId, ProposalRecord> undecided = new LinkedHashMap<>();
 
     /// @param changed is called for each file of a proposal once the outcome of the proposal is known
     EarlierProposals(NodeId node, FolderTrees trees, Outcomes records, Consumer<IndexRecord> changed) {
+        this.trees = trees;
         this.node = node;
-        this.catalog = trees.catalog();
-        this.index = trees.index();
-        this.observation = trees.observation();
-        this.files = trees.outgoing();
         this.records = records;
         this.changed = changed;
     }
@@ -53,7 +43,7 @@ final class EarlierProposals {
     long usedSession() {
         return undecided.keySet().stream()
                 .mapToLong(OperationId::incarnation)
-                .reduce(catalog.read(view -> view.session(node)).incarnation(), Math::max);
+                .reduce(trees.catalog().read(view -> view.session(node)).incarnation(), Math::max);
     }
 
     /// Recovers the proposals that were pending when the previous run ended. Outcomes that the catalog already
@@ -65,21 +55,24 @@ final class EarlierProposals {
                     proposal.changes().stream().anyMatch(part -> !part.agreed().isEmpty());
             if (outcomes.isEmpty() && isAnyAgreed) {
                 undecided.put(proposal.operation(), proposal);
-                proposal.changes().forEach(part -> files.proposed(part.agreed()));
+                proposal.changes().forEach(part -> trees.outgoing().proposed(part.agreed()));
                 continue;
             }
             for (int i = 0; i < outcomes.size(); i++) {
                 records.record(proposal.changes().get(i), outcomes.get(i));
                 // Forget the observed state of the file. The folder has not been scanned yet, so the file may
                 // have been moved.
-                proposal.changes().get(i).agreed().forEach(agreed -> observation.settle(agreed.inode()));
+                proposal.changes()
+                        .get(i)
+                        .agreed()
+                        .forEach(agreed -> trees.observation().settle(agreed.inode()));
             }
-            index.decided(proposal.operation());
+            trees.index().decided(proposal.operation());
         }
     }
 
     private List<Outcome> storedOutcomes(ProposalRecord proposal) {
-        return catalog.read(view -> view.outcomes(proposal.receipt()));
+        return trees.catalog().read(view -> view.outcomes(proposal.receipt()));
     }
 
     /// Writes the outcomes to the folder index if they belong to a proposal from a previous run. Commits of other
@@ -102,18 +95,18 @@ final class EarlierProposals {
         undecided.remove(late.operation());
         for (int i = 0; i < late.changes().size(); i++) {
             ProposalRecord.RecordedChange part = late.changes().get(i);
-            files.decided(part.agreed());
+            trees.outgoing().decided(part.agreed());
             Optional<Outcome> outcome = i < outcomes.size() ? Optional.of(outcomes.get(i)) : records.committed(part);
             // Find the deleted files now, but mark them as missing only after the outcome has been recorded.
             // Recording the outcome writes the index records that the marking needs.
             List<Inode> gone = part.agreed().stream()
                     .map(IndexRecord::inode)
-                    .filter(one -> observation.item(one) == null)
+                    .filter(one -> trees.observation().item(one) == null)
                     .toList();
             outcome.ifPresent(known -> records.record(part, known));
-            gone.forEach(observation::miss);
+            gone.forEach(trees.observation()::miss);
             part.agreed().forEach(changed);
         }
-        index.decided(late.operation());
+        trees.index().decided(late.operation());
     }
 }

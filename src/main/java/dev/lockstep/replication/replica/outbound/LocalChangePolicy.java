@@ -12,9 +12,7 @@ import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.content.UndoneFiles;
 import dev.lockstep.disk.content.UnheldContents;
-import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
-import dev.lockstep.replication.materialize.Locations;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.TurnTaker;
@@ -53,9 +51,8 @@ public final class LocalChangePolicy implements TurnTaker {
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(LocalChangePolicy.class);
 
+    private final FolderTrees trees;
     private final Catalog catalog;
-    private final FolderIndex index;
-    private final Locations locations;
     private final UndoneFiles undone;
     private final UnheldContents lost;
     private final Background background;
@@ -85,9 +82,8 @@ public final class LocalChangePolicy implements TurnTaker {
 
     public LocalChangePolicy(
             FolderTrees trees, UndoneFiles undone, UnheldContents lost, Background background, LongSupplier clock) {
+        this.trees = trees;
         this.catalog = trees.catalog();
-        this.index = trees.index();
-        this.locations = trees.locations();
         this.undone = undone;
         this.lost = lost;
         this.background = background;
@@ -146,7 +142,7 @@ public final class LocalChangePolicy implements TurnTaker {
             return null;
         }
         return catalog.read(view -> view.find(put.entryPath().path()))
-                .filter(entry -> !entry.content().isDirectory() && index.main(entry.id()) == null)
+                .filter(entry -> !entry.content().isDirectory() && trees.index().main(entry.id()) == null)
                 .orElse(null);
     }
 
@@ -181,8 +177,8 @@ public final class LocalChangePolicy implements TurnTaker {
         }
         IndexRecord file = proposed.agreed().getFirst();
         RelativePath path = Objects.requireNonNullElse(
-                locations.path(file.diskName()), put.entryPath().path());
-        IndexRecord before = put.entry().map(index::main).orElse(null);
+                trees.locations().path(file.diskName()), put.entryPath().path());
+        IndexRecord before = put.entry().map(trees.index()::main).orElse(null);
         Content held = before == null ? null : before.content();
         boolean isCommitted = before != null && before.revision().logIndex() > 0;
         Content live = put.entry()
@@ -271,7 +267,7 @@ public final class LocalChangePolicy implements TurnTaker {
     private EntryId unusedId() {
         do {
             lastId++;
-        } while (!index.of(new EntryId(lastId)).isEmpty());
+        } while (!trees.index().of(new EntryId(lastId)).isEmpty());
         return new EntryId(lastId);
     }
 }

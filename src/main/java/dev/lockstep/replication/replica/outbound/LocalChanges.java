@@ -67,8 +67,7 @@ public final class LocalChanges {
     /// The sequence number of the latest inotify event at the last time that [#survey] ran on a fully scanned
     /// folder. Every change that was not found then was made after this event.
     private long completeSequence;
-    /// The ordered directories whose changes form no batches until the scan is complete.
-    private final Set<RelativePath> split = new HashSet<>();
+    private final RelaxedBatches relaxed = new RelaxedBatches();
 
     /// A change that was detected without an inotify close event. Its position among the other changes is certain
     /// only after the inotify queue has been drained.
@@ -93,14 +92,14 @@ public final class LocalChanges {
         return order;
     }
 
-    boolean split(RelativePath orderedDirectory) {
-        return split.add(orderedDirectory);
+    RelaxedBatches relaxed() {
+        return relaxed;
     }
 
     /// Collects all pending local changes. The result is valid until the scan compares another path.
     Survey survey(long nowNanos) {
         if (observation.isComplete()) {
-            split.clear();
+            relaxed.endSplits();
         }
         return new Survey(nowNanos);
     }
@@ -120,6 +119,7 @@ public final class LocalChanges {
         private final Set<Inode> withoutContent = new HashSet<>();
         private final Set<Inode> dueDeletions = new HashSet<>();
         private final OrderedEvents events;
+        private final boolean hasLogs;
         private long drain;
 
         private Survey(long nowNanos) {
@@ -127,7 +127,8 @@ public final class LocalChanges {
             noticed = new HashMap<>();
             order.waiting(outgoing.parked())
                     .forEach(file -> closed.merge(file.item().inode(), file, ClosedFile::ofBothNames));
-            this.events = new OrderedEvents(order.names(), scans, observation, index, proposals.files());
+            this.hasLogs = closed.values().stream().anyMatch(ClosedFile::isWrittenInParts);
+            this.events = new OrderedEvents(order, unscanned, scans, observation, index, proposals.files());
             Stream.of(closed.keySet(), events.files(), outgoing.parked(), outgoing.toCompare())
                     .forEach(files -> files.forEach(file -> add(file, false)));
             longFiles
@@ -140,16 +141,8 @@ public final class LocalChanges {
         /// were deleted or renamed before this node could read them.
         List<PendingChange<Inode>> changes() {
             List<PendingChange<Inode>> all = new ArrayList<>(changes.values());
-            events.skipped().stream().filter(change -> !isSplit(change)).forEach(all::add);
-            all.replaceAll(change -> isSplit(change)
-                    ? change.with(change.span()
-                            .between(change.span().last(), change.span().last()))
-                    : change);
-            return all;
-        }
-
-        private boolean isSplit(PendingChange<Inode> change) {
-            return !split.isEmpty() && change.ordered().filter(split::contains).isPresent();
+            all.addAll(events.skipped());
+            return relaxed.apply(all, closed.values(), unscanned);
         }
 
         /// Returns whether other changes wait for the deletion of the file, so that it cannot wait for the scan.
@@ -235,7 +228,9 @@ public final class LocalChanges {
             ClosedFile file = closed.get(item.inode());
             Timing timing = file != null
                     ? new Timing(
-                            seen.isPresent() ? seen.get().first().min(file.first()) : file.first(),
+                            seen.isPresent() && kind != ChangeKind.APPEND
+                                    ? seen.get().first().min(file.first())
+                                    : file.first(),
                             file.closing(),
                             file.sinceNanos(),
                             file.horizon())
@@ -267,12 +262,15 @@ public final class LocalChanges {
             }
             ClosedFile file = closed.get(item.inode());
             boolean isRenamed = record != null && !record.diskName().equals(item.diskName());
-            boolean isAwaited = file != null
-                    || isRenamed
-                    || events.of(item.inode())
-                            .filter(OrderedEvents.Seen::isOfVersion)
-                            .isPresent();
-            if (!isAwaited && (item.isOpen() || scans.mayBeOpen(path))) {
+            if (file != null
+                    && file.isWrittenInParts()
+                    && !isRenamed
+                    && (item.isOpen()
+                            || !item.isRead()
+                            || (record == null ? index.at(item.diskName()) == null : item.hasGrownFrom(record)))) {
+                return ChangeKind.APPEND;
+            }
+            if (file == null && !isRenamed && (item.isOpen() || scans.mayBeOpen(path))) {
                 return ChangeKind.OPEN_FILE;
             }
             if (record != null && (isRenamed ? !isOrdered && isRotated(item, record) : item.hasContentOf(record))) {
@@ -280,7 +278,9 @@ public final class LocalChanges {
             }
             boolean isNew = (file != null && file.isNew())
                     || ((record == null || isRenamed) && index.at(item.diskName()) == null);
-            return isNew ? ChangeKind.NEW_FILE : ChangeKind.EDIT;
+            // A file that was renamed into place may point to the logs of its ordered directory.
+            boolean isPointer = isOrdered && hasLogs && file != null && file.isNamed();
+            return isNew && !isPointer ? ChangeKind.NEW_FILE : ChangeKind.EDIT;
         }
 
         /// Returns the reason why a change has to wait for an earlier proposal, or for the file to be read or
@@ -421,7 +421,7 @@ public final class LocalChanges {
 
         private Span span(Timing timing, ChangeKind kind, Pace pace) {
             boolean isAfterUnlisted = (kind == ChangeKind.NEW_FILE || kind == ChangeKind.EDIT)
-                    && nowNanos - timing.sinceNanos() < OrderRules.PATIENCE_NANOS
+                    && nowNanos - timing.sinceNanos() < OrderRules.OVERTAKE_AFTER_NANOS
                     && (timing.horizon().isEmpty()
                             || (pace == Pace.BESIDE_BULK_COPY
                                     ? unscanned.isAnyBesideBulkCopyBefore(
@@ -445,7 +445,7 @@ public final class LocalChanges {
                 return Optional.of(HoldReason.UNCONFIRMED);
             }
             long horizon = timing.horizon().orElse(Long.MAX_VALUE);
-            Predicate<RelativePath> mayPrecede = top -> isSplit(change)
+            Predicate<RelativePath> mayPrecede = top -> relaxed.isSplit(change)
                     ? unscanned.mayAnyLatestPrecede(change.path(), timing.last(), horizon, top)
                     : unscanned.mayAnyPrecede(change.path(), timing.last(), horizon, top);
             boolean isBehind = change.ordered().filter(mayPrecede).isPresent()

@@ -12,9 +12,12 @@ import dev.lockstep.replication.order.PendingChange;
 import dev.lockstep.replication.order.PendingChange.ChangeKind;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.ProposedFiles;
+import dev.lockstep.replication.scan.CloseOrder;
 import dev.lockstep.replication.scan.NameEvents;
 import dev.lockstep.replication.scan.NameEvents.Event;
 import dev.lockstep.replication.scan.Scans;
+import dev.lockstep.replication.scan.UnreadWrites;
+import dev.lockstep.replication.scan.UnscannedFiles;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,6 +41,7 @@ final class OrderedEvents {
     private static final int FEW = 16;
 
     private final NameEvents names;
+    private final UnreadWrites writes;
     private final Scans scans;
     private final Observation observation;
     private final FolderIndex index;
@@ -51,42 +55,57 @@ final class OrderedEvents {
     private final Map<RelativePath, List<Event>> finished = new HashMap<>();
 
     /// A summary of the events that refer to one file.
-    ///
-    /// @param isOfVersion see [Event#isOfVersion]
-    record Seen(RelativePath directory, Completion first, Completion last, long sinceNanos, boolean isOfVersion) {
+
+    record Seen(RelativePath directory, Completion first, Completion last, long sinceNanos) {
         private Seen then(Seen next) {
-            return new Seen(
-                    directory, first.min(next.first), last.max(next.last), sinceNanos, isOfVersion || next.isOfVersion);
+            return new Seen(directory, first.min(next.first), last.max(next.last), sinceNanos);
         }
     }
 
-    OrderedEvents(NameEvents names, Scans scans, Observation observation, FolderIndex index, ProposedFiles undecided) {
-        this.names = names;
+    OrderedEvents(
+            CloseOrder order,
+            UnscannedFiles unscanned,
+            Scans scans,
+            Observation observation,
+            FolderIndex index,
+            ProposedFiles undecided) {
+        this.names = order.names();
+        this.writes = order.writes();
         this.scans = scans;
         this.observation = observation;
         this.index = index;
         this.undecided = undecided;
+        writes.forEachDemanded((path, first) -> names.orderedAbove(path)
+                .ifPresent(directory ->
+                        skipped.add(skipped(directory, path, first, first).heldBy(HoldReason.UNREAD_WRITES))));
         for (RelativePath directory : names.directories()) {
             int limit = skipped.size() < 2 * AT_ONCE ? AT_ONCE : FEW;
             List<Event> events = names.oldest(directory, limit + 1);
-            events.stream().limit(limit).forEach(event -> match(directory, event));
+            events.stream().limit(limit).forEach(event -> match(directory, event, unscanned));
             if (events.size() > limit) {
                 skipped.add(skipped(directory, events.getLast()).heldBy(HoldReason.UNSCANNED));
             }
         }
     }
 
-    private void match(RelativePath directory, Event event) {
+    private void match(RelativePath directory, Event event, UnscannedFiles unscanned) {
         RelativePath path = event.path();
         Optional<DiskName> diskName = directory(path.parent()).map(inode -> new DiskName(inode, path.name()));
         Optional<Inode> now = diskName.map(observation::at).map(Item::inode).filter(observation::isDiffering);
         Optional<Inode> before = diskName.map(index::at)
                 .map(IndexRecord::inode)
                 .filter(inode -> observation.isDiffering(inode) || observation.isLost(inode));
-        Seen seen = new Seen(directory, event.first(), event.last(), event.sinceNanos(), event.isOfVersion());
+        Seen seen = new Seen(directory, event.first(), event.last(), event.sinceNanos());
         Stream.concat(now.stream(), before.stream()).forEach(inode -> files.merge(inode, seen, Seen::then));
         PendingChange<Inode> change = skipped(directory, event);
-        boolean isUnscanned = scans.isPending(path) && (event.isOfVersion() || !scans.mayBeOpen(path));
+        boolean isUnscanned = scans.isPending(path)
+                && !writes.isDemanded(path)
+                && !scans.changing().isListed(path)
+                && (!scans.mayBeOpen(path) || (before.isPresent() && !before.equals(now)));
+        // The files that were completed during the life of a skipped version belong to its batch.
+        isUnscanned |= event.first().isBefore(event.last())
+                && unscanned.mayAnyLatestPrecede(
+                        path, event.last(), event.last().sequence() - 1, directory);
         if (!event.isCertain() || isUnscanned) {
             skipped.add(change.heldBy(isUnscanned ? HoldReason.UNSCANNED : HoldReason.UNCONFIRMED));
             return;
@@ -106,11 +125,16 @@ final class OrderedEvents {
     }
 
     private static PendingChange<Inode> skipped(RelativePath directory, Event event) {
+        return skipped(directory, event.path(), event.first(), event.last());
+    }
+
+    private static PendingChange<Inode> skipped(
+            RelativePath directory, RelativePath path, Completion first, Completion last) {
         return new PendingChange<>(
                 LocalChanges.NO_FILE,
                 ChangeKind.SKIPPED,
-                new PendingChange.Place(event.path(), Optional.of(directory)),
-                new PendingChange.Span(Optional.empty(), event.first(), event.last(), event.sinceNanos(), false),
+                new PendingChange.Place(path, Optional.of(directory)),
+                new PendingChange.Span(Optional.empty(), first, last, 0, false),
                 PendingChange.Pace.USUAL,
                 Optional.empty());
     }

@@ -5,17 +5,13 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.ignore.IgnoreRules;
-import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
-import dev.lockstep.replication.materialize.Locations;
 import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Step;
-import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
@@ -23,7 +19,6 @@ import dev.lockstep.replication.replica.recovery.FirstTurn;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.observed.DeletionGuard;
 import dev.lockstep.replication.scan.observed.FolderRules;
-import dev.lockstep.replication.scan.observed.Observation;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,34 +39,24 @@ public final class ProposalChecks {
     /// The maximum time that proposals wait for the last lines of an application's rotated log file.
     private static final long ROTATION_NANOS_MAX = 2_000_000_000L;
 
-    private final Catalog catalog;
-    private final FolderIndex index;
-    private final Observation observation;
-    private final Locations locations;
+    private final FolderTrees trees;
     private final OpenProposals proposals;
     private final Scans scans;
     private final DeletionGuard guard;
-    private final FolderRules rules;
     private final StepRetries retries;
     private final FirstTurn first;
-    private final Backlog backlog;
 
     /// The time at which proposals began to wait for a rotated log file; empty if they are not waiting.
     private OptionalLong rotatedNanos = OptionalLong.empty();
 
     public ProposalChecks(
             FolderTrees trees, Scans scans, OpenProposals proposals, StepRetries retries, FirstTurn first) {
-        this.catalog = trees.catalog();
-        this.index = trees.index();
-        this.observation = trees.observation();
-        this.locations = trees.locations();
+        this.trees = trees;
         this.proposals = proposals;
         this.scans = scans;
         this.guard = trees.disk().guard();
-        this.rules = trees.disk().rules();
         this.retries = retries;
         this.first = first;
-        this.backlog = trees.backlog();
     }
 
     /// Returns the reason why each file has to be held back. Files that may be proposed are not in the result.
@@ -114,7 +99,7 @@ public final class ProposalChecks {
     private boolean isOnHaltedName(List<Step.ProposedChange> group) {
         for (Step.ProposedChange proposed : group) {
             for (IndexRecord agreed : proposed.agreed()) {
-                if (locations.obstacle(agreed.diskName()) != null
+                if (trees.locations().obstacle(agreed.diskName()) != null
                         || (guard.haltReason() != null && guard.isKept(agreed.diskName(), agreed.inode()))) {
                     return true;
                 }
@@ -131,9 +116,9 @@ public final class ProposalChecks {
             return false;
         }
         IndexRecord link = proposed.agreed().getFirst();
-        RelativePath path = locations.path(link.diskName());
+        RelativePath path = trees.locations().path(link.diskName());
         try {
-            Stamp now = path == null ? null : locations.folder().stat(path);
+            Stamp now = path == null ? null : trees.locations().folder().stat(path);
             if (path == null || (now != null && now.isSameInode(link.stamp()))) {
                 return false;
             }
@@ -163,8 +148,8 @@ public final class ProposalChecks {
 
     private boolean lacksLastLines(Step.ProposedChange proposed) {
         for (IndexRecord agreed : proposed.agreed()) {
-            Item item = observation.item(agreed.inode());
-            IndexRecord record = index.record(agreed.inode());
+            Item item = trees.observation().item(agreed.inode());
+            IndexRecord record = trees.index().record(agreed.inode());
             if (item != null
                     && record != null
                     && !item.hasContentOf(record)
@@ -180,7 +165,7 @@ public final class ProposalChecks {
     /// the old name. This matters only if renames are proposed before the scan has ended, which happens when the
     /// scan finds very many changes.
     private boolean isReplacementAwaited(List<Step.ProposedChange> group) {
-        return !observation.isComplete()
+        return !trees.observation().isComplete()
                 && Lineup.hasMove(group)
                 && group.stream()
                         .filter(Lineup::isMove)
@@ -194,15 +179,15 @@ public final class ProposalChecks {
     /// Returns whether new files no longer have to wait for the ignore rules. That is the case if the folder has
     /// the cluster's current `.lockstepignore`, or if the local file cannot be updated right now.
     private boolean areRulesKnown() {
-        Entry agreed = catalog.read(view -> view.child(EntryId.ROOT, IgnoreRules.FILE));
+        Entry agreed = trees.catalog().read(view -> view.child(EntryId.ROOT, IgnoreRules.FILE));
         if (agreed == null || !(agreed.content() instanceof Content.File)) {
             return true;
         }
-        backlog.load(agreed.id());
-        IndexRecord record = index.main(agreed.id());
+        trees.backlog().load(agreed.id());
+        IndexRecord record = trees.index().main(agreed.id());
         return record != null
                 && (record.revision().equals(agreed.revision())
-                        || observation.item(record.inode()) == null
+                        || trees.observation().item(record.inode()) == null
                         || retries.refusal(RetryKey.of(agreed.id())).isPresent());
     }
 
@@ -214,20 +199,23 @@ public final class ProposalChecks {
                 || top.entry().isPresent()) {
             return false;
         }
-        if (rules.isOutdated()) {
+        if (trees.disk().rules().isOutdated()) {
             scans.now(FolderRules.PATH);
             return true;
         }
         if (!first.isCaughtUp() || !(areRulesKnown || top.entryPath().path().equals(FolderRules.PATH))) {
             return true;
         }
-        if (!rules.isAny()) {
+        if (!trees.disk().rules().isAny()) {
             return false;
         }
         List<RelativePath> ignored = group.stream()
                 .flatMap(proposed -> proposed.change() instanceof Change.Put put
-                                && rules.isIgnored(
-                                        put.entryPath().path(), put.content().isDirectory())
+                                && trees.disk()
+                                        .rules()
+                                        .isIgnored(
+                                                put.entryPath().path(),
+                                                put.content().isDirectory())
                         ? Stream.of(put.entryPath().path())
                         : Stream.empty())
                 .toList();

@@ -162,7 +162,7 @@ public final class ProposalGate implements TurnTaker {
                 .stream()
                 .filter(directory -> 4 * directory.getValue() >= observation.items())
                 .max(Map.Entry.comparingByValue())
-                .map(largest -> changes.split(largest.getKey()))
+                .map(largest -> changes.relaxed().split(largest.getKey()))
                 .orElse(false);
     }
 
@@ -182,7 +182,9 @@ public final class ProposalGate implements TurnTaker {
             ClosedFile file = next.survey.closed(change.subject()).orElse(null);
             select(next, change, hold, file);
             if (hold != null && file != null) {
-                fresh += !file.isBesideBulkCopy() && nowNanos - file.seenNanos() < OrderRules.PATIENCE_NANOS ? 1 : 0;
+                fresh += !file.isBesideBulkCopy() && nowNanos - file.seenNanos() < OrderRules.OVERTAKE_AFTER_NANOS
+                        ? 1
+                        : 0;
                 if (change.has(HoldReason.COPYING)
                         && OrderRules.isOverdue(change, nowNanos)
                         && file.item().content() instanceof Content.File content) {
@@ -356,6 +358,10 @@ public final class ProposalGate implements TurnTaker {
                     && !wasLeftOut
                     && (one.change().has(HoldReason.NOT_PLANNED) || one.change().has(HoldReason.STUCK))) {
                 withoutStep.add(file);
+            }
+            if ((cause == HoldReason.UNREAD_WRITES || cause == HoldReason.SKIPPED_VERSIONS)
+                    && one.change().kind() != ChangeKind.SKIPPED) {
+                order.overlaps(one.change().path());
             }
             if (cause == HoldReason.NOT_PLANNED
                     || (cause == HoldReason.UNSCANNED && one.change().ordered().isPresent())) {

@@ -36,7 +36,7 @@ record ProposalRound(
         OptionalLong retryAt) {
 
     static OrderPass<Inode> pass(List<PendingChange<Inode>> changes, long nowNanos) {
-        return new OrderPass<>(changes, reason -> reason != HoldReason.STUCK, nowNanos);
+        return new OrderPass<>(changes, HoldReason::holdsOthers, nowNanos);
     }
 
     /// Evaluates the ordering rules repeatedly, until every change that they allow can be proposed. An allowed

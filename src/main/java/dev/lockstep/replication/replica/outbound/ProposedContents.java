@@ -5,9 +5,7 @@ import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.ContentStore;
-import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
-import dev.lockstep.replication.materialize.Locations;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
@@ -22,31 +20,15 @@ import org.jspecify.annotations.Nullable;
 /// Provides the file contents for this node's proposals. A small file is sent inside the proposal. A large file
 /// has to be copied to a majority of the voters before its change is proposed. Only the control loop uses this
 /// class.
-public final class ProposedContents {
-    private final FolderIndex index;
-    private final Locations locations;
-    private final ContentStore store;
-    private final SmallContents small;
-    private final ContentCopies copies;
-    private final SyncPoints syncPoints;
-    private final BooleanSupplier isUndoing;
-
-    /// @param isUndoing whether this node reverts local changes instead of proposing them
-    public ProposedContents(
-            FolderTrees trees,
-            ContentStore store,
-            SmallContents small,
-            ContentCopies copies,
-            SyncPoints syncPoints,
-            BooleanSupplier isUndoing) {
-        this.index = trees.index();
-        this.locations = trees.locations();
-        this.store = store;
-        this.small = small;
-        this.copies = copies;
-        this.syncPoints = syncPoints;
-        this.isUndoing = isUndoing;
-    }
+///
+/// @param isUndoing whether this node reverts local changes instead of proposing them
+public record ProposedContents(
+        FolderTrees trees,
+        ContentStore store,
+        SmallContents small,
+        ContentCopies copies,
+        SyncPoints syncPoints,
+        BooleanSupplier isUndoing) {
 
     /// Returns a listener for [ContentCopies]. When a copy ends, the listener schedules the file to be reconciled
     /// again.
@@ -62,14 +44,6 @@ public final class ProposedContents {
         };
     }
 
-    SmallContents small() {
-        return small;
-    }
-
-    ContentCopies copies() {
-        return copies;
-    }
-
     /// Returns the content to send inside the proposal of a local change. The list is empty if the change has no
     /// file content, or if the content is large and was copied separately.
     ///
@@ -80,7 +54,7 @@ public final class ProposedContents {
         if (file == null || isLarge(file)) {
             return List.of();
         }
-        RelativePath path = locations.path(proposed.agreed().getFirst().diskName());
+        RelativePath path = trees.locations().path(proposed.agreed().getFirst().diskName());
         return path == null ? null : small.take(path, file).map(List::of).orElse(null);
     }
 
@@ -112,7 +86,7 @@ public final class ProposedContents {
             return true;
         }
         IndexRecord agreed = proposed.agreed().getFirst();
-        RelativePath path = locations.path(agreed.diskName());
+        RelativePath path = trees.locations().path(agreed.diskName());
         if (path != null) {
             boolean isGrown =
                     proposed.change() instanceof Change.Put put && put.marks().contains(Change.Mark.GROWN);
@@ -120,8 +94,8 @@ public final class ProposedContents {
                     file,
                     agreed,
                     path,
-                    Optional.ofNullable(isGrown ? index.record(agreed.inode()) : null)
-                            .map(index::path));
+                    Optional.ofNullable(isGrown ? trees.index().record(agreed.inode()) : null)
+                            .map(trees.index()::path));
         }
         return false;
     }

@@ -6,8 +6,6 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.Receipt;
-import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.ProposalRecord;
 import dev.lockstep.replication.propose.Proposer;
 import dev.lockstep.replication.reconcile.Step;
@@ -25,8 +23,7 @@ import java.util.stream.Stream;
 /// stored in the folder index before it is sent, so that the node can look up the outcome after a restart. Only
 /// the control loop uses this class.
 final class SentProposals {
-    private final Catalog catalog;
-    private final FolderIndex index;
+    private final FolderTrees trees;
     private final Proposer proposer;
     private final ProposedContents contents;
     private final QueuedChanges queued;
@@ -44,8 +41,7 @@ final class SentProposals {
             QueuedChanges queued,
             UndecidedChanges undecided,
             StageTimes times) {
-        this.catalog = trees.catalog();
-        this.index = trees.index();
+        this.trees = trees;
         this.proposer = proposer;
         this.contents = contents;
         this.queued = queued;
@@ -106,10 +102,11 @@ final class SentProposals {
             return;
         }
         Receipt receipt = Receipt.of(operation, command);
-        index.propose(
-                new ProposalRecord(receipt, batch.stream().map(Outcomes::part).toList()));
+        trees.index()
+                .propose(new ProposalRecord(
+                        receipt, batch.stream().map(Outcomes::part).toList()));
         sent.put(operation, new Sent(receipt, batch, times.nowNanos()));
-        catalog.sent().add(operation, sentContents);
+        trees.catalog().sent().add(operation, sentContents);
         FailPoint.PROPOSING_RECORDED.pass();
         proposer.propose(receipt, command);
     }

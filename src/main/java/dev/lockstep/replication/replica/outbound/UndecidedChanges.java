@@ -4,10 +4,8 @@ import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Outcome;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.ProposalRecord;
-import dev.lockstep.replication.materialize.Locations;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
@@ -23,8 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// proposed, and ends when the change has an outcome or is withdrawn. In between, the change is queued, in
 /// flight, or being reverted, and reconciliation skips its files. Only the control loop uses this class.
 final class UndecidedChanges {
-    private final FolderIndex index;
-    private final Locations locations;
+    private final FolderTrees trees;
     private final Backlog backlog;
 
     private final Scans scans;
@@ -37,8 +34,7 @@ final class UndecidedChanges {
     private int pending;
 
     UndecidedChanges(FolderTrees trees, Scans scans, StageTimes times, Outcomes records) {
-        this.index = trees.index();
-        this.locations = trees.locations();
+        this.trees = trees;
         this.backlog = trees.backlog();
 
         this.scans = scans;
@@ -71,7 +67,7 @@ final class UndecidedChanges {
     void decided(Step.ProposedChange proposed, Outcome outcome, long sentNanos) {
         if (!proposed.agreed().isEmpty()) {
             IndexRecord first = proposed.agreed().getFirst();
-            times.agreed.ended(() -> index.path(first), times.takeProposed(first.inode(), sentNanos));
+            times.agreed.ended(() -> trees.index().path(first), times.takeProposed(first.inode(), sentNanos));
         }
         close(proposed);
         records.record(Outcomes.part(proposed), outcome);
@@ -85,7 +81,7 @@ final class UndecidedChanges {
             changed(agreed, !hasKeptEntry(agreed));
             boolean isRacy = !agreed.isSettled() || agreed.writer().isOpen();
             RelativePath path = isRacy && proposed.change().first() instanceof Change.Put
-                    ? locations.path(agreed.diskName())
+                    ? trees.locations().path(agreed.diskName())
                     : null;
             if (path != null) {
                 scans.later(path);
@@ -122,7 +118,7 @@ final class UndecidedChanges {
             request.decided().complete(Optional.of(new Outcome.Refused(reason)));
         }
         proposed.agreed().stream()
-                .map(agreed -> locations.path(agreed.diskName()))
+                .map(agreed -> trees.locations().path(agreed.diskName()))
                 .filter(Objects::nonNull)
                 .forEach(path -> scans.unsupported().put(path, reason));
     }
@@ -134,7 +130,7 @@ final class UndecidedChanges {
             request.decided().complete(Optional.empty());
         }
         for (IndexRecord agreed : proposed.agreed()) {
-            RelativePath path = locations.path(agreed.diskName());
+            RelativePath path = trees.locations().path(agreed.diskName());
             if (path != null) {
                 scans.withdrawn(path, agreed.content());
             }
@@ -149,7 +145,7 @@ final class UndecidedChanges {
     }
 
     private boolean hasKeptEntry(IndexRecord agreed) {
-        IndexRecord now = agreed.content().isDirectory() ? index.record(agreed.inode()) : null;
+        IndexRecord now = agreed.content().isDirectory() ? trees.index().record(agreed.inode()) : null;
         return now != null && now.id().equals(agreed.id()) && !now.isSpare();
     }
 

@@ -47,7 +47,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -235,13 +234,16 @@ public final class AfterPowerLoss {
         Item item = file.item();
         return waiting.hasName(item)
                 && waiting.hasContent(item)
-                && revisions(EntryId.ROOT, file.path(), item.stamp()).stream().noneMatch(one -> isCommitOf(item, one));
+                && revisions(EntryId.ROOT, file.path(), item.stamp()).stream()
+                        .noneMatch(one -> one.revision().logIndex() > loss.syncedIndex()
+                                && one.by().node().equals(self))
+                && !isMerged(file);
     }
 
-    /// Returns whether the revision may be the commit of a change that was still waiting at the last checkpoint.
-    private boolean isCommitOf(Item item, HistoryRecord revision) {
-        return revision.revision().logIndex() > loss.syncedIndex()
-                && (revision.by().node().equals(self) || isContentOf(revision, item));
+    /// Returns whether the file's content was committed at its path after the last checkpoint, by any node.
+    private boolean isMerged(Doubtful file) {
+        return catalog.read(view -> view.history(file.path(), REVISIONS_MAX)).stream()
+                .anyMatch(one -> one.revision().logIndex() > loss.syncedIndex() && isContentOf(one, file.item()));
     }
 
     private static boolean isContentOf(HistoryRecord revision, Item item) {
@@ -277,12 +279,11 @@ public final class AfterPowerLoss {
     private boolean isEdit(Doubtful file, IndexRecord base, Optional<HistoryRecord> revision) {
         Item item = file.item();
 
+        boolean isCommitted = revision.filter(one -> one.revision().logIndex() > loss.syncedIndex())
+                .filter(one -> one.by().node().equals(self) || isContentOf(one, item))
+                .isPresent();
         return waiting.hasContent(item)
-                ? Stream.concat(
-                                revision.stream(),
-                                revisions(base.id(), file.path(), item.stamp()).stream()
-                                        .filter(one -> isContentOf(one, item)))
-                        .noneMatch(one -> isCommitOf(item, one))
+                ? !isCommitted && !isMerged(file)
                 : revision.isEmpty() && item.stamp().sizeBytes() > 0 && waiting.hasRewritten(item, base);
     }
 

@@ -37,7 +37,8 @@ record FileReader(FolderRoot root, Xattrs xattrs, int inlineBytesMax) {
     ///
     /// @param bytes the bytes of a small file; empty for a large file
     /// @param prefixes the earlier versions of the file that the current content starts with
-    record StableRead(Content.File content, Optional<Bytes> bytes, Stamp stamp, Set<Content> prefixes) {
+    record StableRead(
+            Content.File content, Optional<Bytes> bytes, Stamp stamp, Set<Content> prefixes, boolean mayGrow) {
         /// Returns whether this is a large file that has only grown. Further appends during the read do not
         /// invalidate such a result.
         boolean isGrown() {
@@ -45,12 +46,12 @@ record FileReader(FolderRoot root, Xattrs xattrs, int inlineBytesMax) {
         }
 
         boolean isValidAt(Stamp now) {
-            return now.isUnchangedSince(stamp) || (isGrown() && now.isLongerThan(stamp));
+            return now.isUnchangedSince(stamp) || ((mayGrow || isGrown()) && now.isLongerThan(stamp));
         }
     }
 
     /// A regular file that the caller has just found at the path.
-    record Found(RelativePath path, Stamp stamp, EditedBytes passed) {}
+    record Found(RelativePath path, Stamp stamp, EditedBytes passed, boolean mayGrow) {}
 
     /// Reads a file. Returns null if the file no longer matches the stat data in `found`.
     ///
@@ -66,7 +67,8 @@ record FileReader(FolderRoot root, Xattrs xattrs, int inlineBytesMax) {
                     : readLarge(file, found, isUnhinted, shorter(earlier, before));
             Stamp after = xattrs.stamp(file);
             return read != null && read.isValidAt(after)
-                    ? new StableRead(read.content(), read.bytes(), before.completedBy(after), read.prefixes())
+                    ? new StableRead(
+                            read.content(), read.bytes(), before.completedBy(after), read.prefixes(), read.mayGrow())
                     : null;
         }
     }
@@ -103,7 +105,7 @@ record FileReader(FolderRoot root, Xattrs xattrs, int inlineBytesMax) {
             }
         }
         return new StableRead(
-                new Content.File(Digest.of(content), content.size()), Optional.of(content), stamp, prefixes);
+                new Content.File(Digest.of(content), content.size()), Optional.of(content), stamp, prefixes, false);
     }
 
     /// Reads `sizeBytes` bytes from the start of the file, or returns null if the file is shorter.
@@ -135,7 +137,7 @@ record FileReader(FolderRoot root, Xattrs xattrs, int inlineBytesMax) {
             }
             if (offset % STRETCH_BYTES == 0) {
                 Stamp now = offset == 0 ? stamp : file.stamp();
-                boolean mayHaveGrown = !ahead.isEmpty() || isAnyPrefix(prefixes);
+                boolean mayHaveGrown = found.mayGrow() || !ahead.isEmpty() || isAnyPrefix(prefixes);
                 if (!now.isUnchangedSince(stamp) && !(mayHaveGrown && now.isLongerThan(stamp))) {
                     return null;
                 }
@@ -155,6 +157,7 @@ record FileReader(FolderRoot root, Xattrs xattrs, int inlineBytesMax) {
         }
         Digest digest = Digest.finish(digester);
         found.passed().end().accept(digest);
-        return new StableRead(new Content.File(digest, stamp.sizeBytes()), Optional.empty(), stamp, prefixes);
+        return new StableRead(
+                new Content.File(digest, stamp.sizeBytes()), Optional.empty(), stamp, prefixes, found.mayGrow());
     }
 }

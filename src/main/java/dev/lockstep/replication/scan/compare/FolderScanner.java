@@ -140,12 +140,14 @@ public final class FolderScanner {
     /// Compares one path with the folder index, and records any difference in the [Observation].
     ///
     /// @param path must not be the root
-    public ScanResult compare(RelativePath path, Cause cause) {
+    /// @param mayGrow whether to accept the beginning of a large file that grows during the read, even if it
+    ///     continues no known version. The peers verify the digest when they receive the file
+    public ScanResult compare(RelativePath path, Cause cause, boolean mayGrow) {
         return guarded(() -> {
             DiskName diskName = diskName(path);
             // If the parent directory is missing, compare the parent instead, which marks its children as
             // missing.
-            return diskName == null ? compare(path.parent(), cause) : compare(path, diskName, cause);
+            return diskName == null ? compare(path.parent(), cause, false) : compare(path, diskName, cause, mayGrow);
         });
     }
 
@@ -265,7 +267,7 @@ public final class FolderScanner {
                         () -> index.holdsAny(recorded.inode()));
     }
 
-    private ScanResult compare(RelativePath path, DiskName diskName, Cause cause) throws IOException {
+    private ScanResult compare(RelativePath path, DiskName diskName, Cause cause, boolean mayGrow) throws IOException {
         IndexRecord recorded = index.at(diskName);
         Stamp stamp = stat(path, diskName, recorded);
         if (recorded != null
@@ -297,7 +299,7 @@ public final class FolderScanner {
                 see(inode, diskName, new Content.Symlink(root.readlink(path)), stamp);
                 yield new ScanResult.Compared();
             }
-            case FILE, SPECIAL -> compareFile(path, inode, diskName, stamp, cause);
+            case FILE, SPECIAL -> compareFile(path, inode, diskName, stamp, cause, mayGrow);
         };
     }
 
@@ -382,7 +384,8 @@ public final class FolderScanner {
         return now == null ? stamp : stamp.completedBy(now);
     }
 
-    private ScanResult compareFile(RelativePath path, Inode inode, DiskName diskName, Stamp stamp, Cause cause)
+    private ScanResult compareFile(
+            RelativePath path, Inode inode, DiskName diskName, Stamp stamp, Cause cause, boolean mayGrow)
             throws IOException {
         IndexRecord record = index.record(inode);
         if (record != null && stamp.isUnchangedSince(record.stamp()) && !isKnownToDiffer(record)) {
@@ -411,10 +414,13 @@ public final class FolderScanner {
             if (stamp.sizeBytes() > PROMPT_BYTES_MAX) {
                 seeUnread(inode, diskName, stamp);
                 boolean isRewritten = record == null ? index.at(diskName) != null : !stamp.isLongerThan(record.stamp());
-                return new ScanResult.Large(earlier(inode, diskName), isRewritten);
+                return new ScanResult.Large(
+                        earlier(inode, diskName),
+                        isRewritten,
+                        Optional.of(stamp).filter(_ -> mayGrow));
             }
             read = reader.read(
-                    new FileReader.Found(path, stamp, EditedBytes.UNUSED),
+                    new FileReader.Found(path, stamp, EditedBytes.UNUSED, mayGrow),
                     cause != Cause.WRITTEN && record != null,
                     earlier(inode, diskName));
         }
@@ -443,8 +449,8 @@ public final class FolderScanner {
                 isOpen,
                 read.prefixes()));
         compareOtherNames(inode, read.stamp());
-        return read.isGrown()
-                ? new ScanResult.Grown(inode, stamp.isLongerThan(read.stamp()))
+        return read.isGrown() || read.mayGrow()
+                ? new ScanResult.Grown(inode, stamp.isLongerThan(read.stamp()), read.isGrown())
                 : new ScanResult.Compared();
     }
 
@@ -561,13 +567,24 @@ public final class FolderScanner {
     ///
     /// @return null if the file changed during the read
     @Nullable
-    StableRead readLarge(RelativePath path, Set<Content> earlier, LongFunction<EditedBytes> passed) throws IOException {
+    StableRead readLarge(RelativePath path, ScanResult.Large file, LongFunction<EditedBytes> passed)
+            throws IOException {
         largeReads.acquireUninterruptibly();
         try {
-            Stamp stamp = root.stat(path);
+            Stamp now = root.stat(path);
+            Stamp stamp = file.upTo()
+                    .filter(before -> now != null && now.isLongerThan(before))
+                    .orElse(now);
             return stamp == null || stamp.kind() != Kind.FILE
                     ? null
-                    : reader.read(new FileReader.Found(path, stamp, passed.apply(stamp.sizeBytes())), true, earlier);
+                    : reader.read(
+                            new FileReader.Found(
+                                    path,
+                                    stamp,
+                                    passed.apply(stamp.sizeBytes()),
+                                    file.upTo().isPresent()),
+                            true,
+                            file.earlier());
         } finally {
             largeReads.release();
         }

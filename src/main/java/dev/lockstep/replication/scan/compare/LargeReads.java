@@ -61,7 +61,7 @@ public final class LargeReads {
     private Optional<StableRead> read(RelativePath path, ScanResult.Large file) {
         try {
             return Optional.ofNullable(
-                    scanner.readLarge(path, file.earlier(), file.isRewritten() ? edited : _ -> EditedBytes.UNUSED));
+                    scanner.readLarge(path, file, file.isRewritten() ? edited : _ -> EditedBytes.UNUSED));
         } catch (IOException unreadableNow) {
             return Optional.empty();
         }

@@ -1,7 +1,9 @@
 package dev.lockstep.replication.scan.compare;
 
 import dev.lockstep.base.model.Content;
+import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.Inode;
+import java.util.Optional;
 import java.util.Set;
 
 /// The result of comparing a path with the folder index.
@@ -13,7 +15,8 @@ public sealed interface ScanResult {
     /// the Raft log.
     ///
     /// @param isBehind whether programs have appended more bytes since the read began
-    record Grown(Inode inode, boolean isBehind) implements ScanResult {}
+    /// @param isContinued whether the file starts with a known version
+    record Grown(Inode inode, boolean isBehind, boolean isContinued) implements ScanResult {}
 
     /// The file that was last observed at the path is missing.
     record Gone(Inode inode) implements ScanResult {}
@@ -26,7 +29,8 @@ public sealed interface ScanResult {
     ///
     /// @param earlier earlier versions of the file, which may be prefixes of the current content
     /// @param isRewritten whether the file has replaced another file, or has changed without growing
-    record Large(Set<Content> earlier, boolean isRewritten) implements ScanResult {}
+    /// @param upTo the state to read if the file may grow during the read
+    record Large(Set<Content> earlier, boolean isRewritten, Optional<Stamp> upTo) implements ScanResult {}
 
     /// The path can never be replicated, for example because it is a socket.
     record Unsupported(String reason) implements ScanResult {}
