@@ -190,7 +190,7 @@ final class ClusterSimulationTest {
 
     @Test
     void repairAfterAPowerLossKeepsChangesThatResembleDamage() throws IOException, InterruptedException {
-        assertThat(Soak.run(1, FIXED, VmFaults::workAroundPowerLoss)).isEmpty();
+        assertThat(Soak.run(100, FIXED, VmFaults::workAroundPowerLoss)).isEmpty();
     }
 
     @Test

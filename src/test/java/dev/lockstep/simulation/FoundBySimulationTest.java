@@ -1616,9 +1616,31 @@ final class FoundBySimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SWAP, 187", "SWAP, 355", "SWAP, 9814423", "REPOSITORY, 9818548", "DEPLOYMENT, 20002989"})
+    @CsvSource({
+        "SWAP, 187",
+        "SWAP, 355",
+        "SWAP, 9814423",
+        "REPOSITORY, 9818548",
+        "DEPLOYMENT, 20002989",
+        "REPOSITORY, 61",
+        "REPOSITORY, 157",
+        "REPOSITORY, 265",
+        "STORE, 20",
+        "STORE, 91",
+        "STORE, 191",
+        "STORE, 376",
+        "STORE, 1271"
+    })
     void routineHasNoViolation(Routine routine, long seed) {
         assertThat(Simulation.run(routine.write(seed), snapshots, null).violations())
+                .isEmpty();
+    }
+
+    /// A full disk left an ordered directory without a timer, and a halted change of attributes had no reason.
+    @ParameterizedTest
+    @ValueSource(longs = {22006742, 22006873})
+    void heldChangeHasAReasonAndIsWoken(long seed) {
+        assertThat(Simulation.run(Soak.withAnyOptions(seed), snapshots, null).violations())
                 .isEmpty();
     }
 }

@@ -307,9 +307,11 @@ final class Simulation {
         // run with administrators' commands, the cleanup of unused files in `staged/` takes about as long.
         Duration stillFor = setting.hasLeases() && operators == null ? STILL_FOR : STILL_FOR.plusMinutes(1);
         long size = log.size();
+        int placed = ledger.placed().size();
         while (time.nowNanos() - stillSinceNanos < stillFor.toNanos() && violations.isEmpty()) {
             goOnUntil(time.nowNanos() + Duration.ofSeconds(1).toNanos());
-            if (log.size() != size || !isRecovered()) {
+            if (log.size() != size || ledger.placed().size() != placed || !isRecovered()) {
+                placed = ledger.placed().size();
                 size = log.size();
                 stillSinceNanos = time.nowNanos();
             }

@@ -2,6 +2,7 @@ package dev.lockstep.simulation;
 
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.simulation.Script.Happening;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,13 +106,24 @@ final class VmFaults {
             faults.unpack(SECOND, 2, "f" + file, file);
         }
         if (faults.random.nextBoolean()) {
-            faults.act(2 * SECOND, 2, new UserStep.Remove(RelativePath.of("f1")));
+
             faults.add(lossNanos, new Happening.CutOff(1));
-            faults.unpack(lossNanos, 1, "f1", 1);
+            faults.unpack(lossNanos, 1, "copy", 1);
+            faults.act(
+                    lossNanos + SECOND,
+                    2,
+                    new UserStep.Rename(RelativePath.of("f1"), RelativePath.of("moved"), RenameMode.NO_REPLACE));
+            faults.act(
+                    lossNanos + 3 * SECOND,
+                    2,
+                    new UserStep.Rename(RelativePath.of("moved"), RelativePath.of("f1"), RenameMode.NO_REPLACE));
             lossNanos += SETTLING;
             faults.add(lossNanos, new Happening.IsFinal(1));
             faults.add(lossNanos, new Happening.PowerLost(1, 0));
             return faults.done();
+        }
+        for (int token = 10; token < 16; token++) {
+            faults.unpack(SECOND + token * SECOND / 10, 2, "f" + faults.random.nextInt(12), token);
         }
         faults.add(lossNanos, new Happening.IsFinal(2));
         faults.add(lossNanos, new Happening.PowerLost(1, 0));
@@ -128,7 +140,7 @@ final class VmFaults {
 
     /// Writes a file and gives it a fixed mtime, as `tar` or `cp -p` does.
     private void unpack(long atNanos, int machine, String name, int token) {
-        act(atNanos, machine, new UserStep.Open(token, RelativePath.of(name), UserStep.Opening.EXCLUSIVE));
+        act(atNanos, machine, new UserStep.Open(token, RelativePath.of(name), UserStep.Opening.TRUNCATE));
         act(atNanos, machine, new UserStep.Write(token, token, 1));
         act(atNanos, machine, new UserStep.Touch(RelativePath.of(name), HOURS));
         act(atNanos, machine, new UserStep.Close(token));

@@ -3,6 +3,7 @@ package dev.lockstep.replication.materialize;
 import static dev.lockstep.replication.materialize.Materializer.changed;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.failpoint.Invariant;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
@@ -69,6 +70,7 @@ public final class NewEntries {
 
     /// Creates one entry immediately. Must not be called while a batch is in progress.
     public StepResult place(Step.Create step) {
+        Invariant.check(staged.isEmpty(), "no batch is in progress", step);
         if (step.entry().content().isDirectory()) {
             return locations.act(step.to(), at -> makeDirectory(step.entry(), step.to(), at));
         }

@@ -38,8 +38,8 @@ import dev.lockstep.replication.replica.inbound.PlacingOrder;
 import dev.lockstep.replication.replica.inbound.StepOutcomes;
 import dev.lockstep.replication.replica.inbound.Steps;
 import dev.lockstep.replication.replica.outbound.ContentCopies;
+import dev.lockstep.replication.replica.outbound.LocalChangeFacts;
 import dev.lockstep.replication.replica.outbound.LocalChangePolicy;
-import dev.lockstep.replication.replica.outbound.LocalChanges;
 import dev.lockstep.replication.replica.outbound.OlderDisks;
 import dev.lockstep.replication.replica.outbound.OpenProposals;
 import dev.lockstep.replication.replica.outbound.OwnerSwitch;
@@ -329,7 +329,7 @@ public final class FolderReplica implements AutoCloseable {
                 new OlderDisks(trees, scans, upkeep.age(), proposals, localChanges, first, () -> barrier(true));
         DeletionGuard guard = trees.disk().guard();
         upkeep.syncPoints().hurryWhile(() -> proposals.isStalled() || guard.isHaltedForAge());
-        LocalChanges changes = new LocalChanges(trees, scans, cluster.peers(), detection.closed(), proposals);
+        LocalChangeFacts changes = new LocalChangeFacts(trees, scans, cluster.peers(), detection.closed(), proposals);
         ProposalChecks checks = new ProposalChecks(trees, scans, proposals, retries, first);
         return new Proposing(
                 localChanges,

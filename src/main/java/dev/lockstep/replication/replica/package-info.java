@@ -6,8 +6,7 @@
 /// This package connects the parts of the loop, schedules scans and reconciliation, and answers requests from
 /// other threads, such as `lockstep sync` barriers and status queries. Four subpackages do the rest:
 ///
-/// - `core` holds the state that all parts share, above all the `Backlog` of files that may differ from the
-///   catalog.
+/// - `core` holds the state that all parts share, above all the pending local and remote changes.
 /// - `outbound` turns local changes into proposals. Its description explains why a saved file may have to wait.
 /// - `inbound` fetches the contents of committed changes and writes them to the folder.
 /// - `recovery` makes the folder durable at checkpoints ("sync points"), and repairs it after a crash or a power

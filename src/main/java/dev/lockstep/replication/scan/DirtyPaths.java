@@ -1,7 +1,7 @@
 package dev.lockstep.replication.scan;
 
+import dev.lockstep.base.failpoint.Invariant;
 import dev.lockstep.base.model.HeapBudget;
-import dev.lockstep.base.model.Invariant;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.scan.observed.Subtree;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.scan;
 
+import dev.lockstep.base.failpoint.Invariant;
 import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.order.Completion;
@@ -109,6 +110,7 @@ final class ScanQueue {
 
     /// Queues the blocked files again. Call this only while the queue is empty.
     void retryBlocked() {
+        Invariant.check(spilled.size() == 0, "blocked files return to an empty queue", spilled.size());
         SpilledFiles empty = spilled;
         spilled = blocked;
         blocked = empty;

@@ -1,7 +1,7 @@
 package dev.lockstep.replication.scan;
 
+import dev.lockstep.base.failpoint.Invariant;
 import dev.lockstep.base.model.Content;
-import dev.lockstep.base.model.Invariant;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.IndexRecord;

@@ -116,6 +116,7 @@ final class OrderRulesTest {
         edit repo/ref @1..4; deletion repo/a @2; new_file repo/b @3 | repo/b repo/ref repo/a
         edit other @1..4; deletion repo/a @2; new_file repo/b @3 | repo/a repo/b other
         symlink now >r @1..4; deletion repo/a @2                 | now repo/a
+        append repo/log @1..4; edit repo/ref @2; new_file repo/b @3 | repo/b repo/log repo/ref
         new_file r/f @1..4; symlink now >r @2; deletion old @3   | r/f now old
         """)
     void symlinksAndDeletionsAreSentAfterFilesWithEarlierUnsentEdits(String changes, String order) {

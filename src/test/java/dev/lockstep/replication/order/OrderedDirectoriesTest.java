@@ -47,6 +47,12 @@ final class OrderedDirectoriesTest {
         b/data/f b/config                                   |                  | none
         r/docker/registry/v2/repositories/x                 |                  | r/docker/registry/v2
         r/blobs/sha256/x r/repositories/                    |                  | r
+        a/.hg/store/00changelog.i                           |                  | a/.hg
+        s/db/current s/format s/locks/                      |                  | s
+        s/db/current s/format                               |                  | none
+        l/000003.log l/CURRENT l/LOCK                       |                  | l
+        r/appendonlydir/x.aof                               |                  | r/appendonlydir
+        r/aof/x.aof r/aof/appendonly.aof.manifest           |                  | r/aof
         a/.git/modules/m/.git/f                             |                  | a/.git
         a/live/x/f                                          | live/            | a/live
         a/live/x/f                                          | /live/           | none

@@ -1,6 +1,7 @@
 package dev.lockstep.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
@@ -8,11 +9,14 @@ import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.replication.watch.Hint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -119,6 +123,33 @@ final class ReleaseOrderTest {
         receiveLargeFile();
         solo.until(() -> Files.isSymbolicLink(solo.folder.resolve("tosite.2")));
         solo.until(() -> Files.isSymbolicLink(solo.folder.resolve("to.")));
+    }
+
+    /// The node begins to read a file during one long write call, so the close event arrives before the read
+    /// fails.
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", ".git"})
+    void markerWaitsForAFileThatWasClosedWhileItWasBeingRead(String name) throws Exception {
+        Path directory = Files.createDirectory(solo.folder.resolve(name));
+        solo.start();
+        Files.write(directory.resolve("data"), new byte[2 << 20]);
+        solo..atOpen(() -> {
+            solo..atOpen(() -> {});
+            assertDoesNotThrow(() -> {
+                for (String file : List.of("data", "DONE")) {
+                    Files.writeString(
+                            directory.resolve(file), "end", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                    solo.replica().hint(new Hint.Dirty(RelativePath.of(name + "/" + file), Hint.Cause.CLOSED));
+                }
+                solo.pass(Duration.ofMillis(1));
+            });
+        });
+
+        solo.replica().hint(new Hint.Dirty(RelativePath.of(name + "/data"), Hint.Cause.ATTRIBUTES));
+        solo.awaitSettled();
+
+        assertThat(solo.entry(name + "/data").revision())
+                .isLessThan(solo.entry(name + "/DONE").revision());
     }
 
     @Test

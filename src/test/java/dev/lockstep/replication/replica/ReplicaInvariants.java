@@ -1,7 +1,7 @@
 package dev.lockstep.replication.replica;
 
+import dev.lockstep.base.failpoint.Invariant;
 import dev.lockstep.base.model.EntryId;
-import dev.lockstep.base.model.Invariant;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.reconcile.Item;

@@ -1,6 +1,6 @@
 package dev.lockstep.replication.replica.core;
 
-import dev.lockstep.base.model.Invariant;
+import dev.lockstep.base.failpoint.Invariant;
 import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;

@@ -148,11 +148,16 @@ public final class StepRetries {
     }
 
     /// Forgets the failed steps that were due for a retry but are no longer in the reconciliation plan.
-    public void dropUntried() {
+    ///
+    /// @return whether an error was forgotten, which may have held back other steps
+    public boolean dropUntried() {
+        boolean isUnblocking =
+                isAnyExplained && failures.keySet().stream().anyMatch(key -> mayTry(key) && isExplained(key));
         held.values().removeIf(plan -> plan < plans);
         plans++;
         failures.keySet().removeIf(this::mayTry);
         isAnyExplained = isAnyExplained && failures.keySet().stream().anyMatch(this::isExplained);
+        return isUnblocking;
     }
 
     /// Marks a reconciliation step as waiting for another step. [#isWaiting] then returns true for the step, but

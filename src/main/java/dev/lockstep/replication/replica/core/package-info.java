@@ -3,11 +3,11 @@
 /// of the next reconciliation plan, the log index up to which the folder is current, and the times at which
 /// failed steps are retried.
 ///
-/// Start reading at [Backlog], which holds the entries and files that may differ between the three [FolderTrees].
-/// Each part of the loop implements [TurnTaker].
+/// Start reading at [OutgoingChanges] and [IncomingChanges], which own the pending changes. [Backlog] chooses from
+/// them what the next plan compares. Each part of the loop implements [TurnTaker].
 ///
 /// May use `catalog`, `catalog.records`, `catalog.store`, `content`, `content.space`, `folder`, `index`,
-/// `materialize`, `order`, `propose`, `reconcile`, `scan.observed` and `transfer`.
+/// `materialize`, `order`, `propose`, `reconcile`, `scan`, `scan.observed` and `transfer`.
 @NullMarked
 package dev.lockstep.replication.replica.core;
 

@@ -137,7 +137,7 @@ public final class PlacingOrder {
     /// Sorts the steps of one reconciliation plan, and decides which steps may run now.
     final class Pass {
         private final long begunNanos = clock.getAsLong();
-        private final RemoteChanges changes;
+        private final RemoteChangeFacts changes;
         private final List<PendingChange<Lacking>> pending = new ArrayList<>();
         private final Set<EntryId> described = new HashSet<>();
         private final Map<EntryId, Held> nowHeld = new LinkedHashMap<>();
@@ -148,7 +148,7 @@ public final class PlacingOrder {
             comparingSinceNanos = trees.backlog().isComplete()
                     ? OptionalLong.empty()
                     : OptionalLong.of(comparingSinceNanos.orElse(begunNanos));
-            this.changes = new RemoteChanges(trees, plan, PlacingOrder.this, begunNanos);
+            this.changes = new RemoteChangeFacts(trees, plan, PlacingOrder.this, begunNanos);
         }
 
         long elapsedNanos() {
@@ -207,7 +207,7 @@ public final class PlacingOrder {
             pending.replaceAll(change -> {
                 boolean mayLack = change.ordered().isPresent()
                         && change.obstacle()
-                                .filter(own -> !own.reason().meansNoStep())
+                                .filter(own -> !own.reason().meansNoStep() && own.reason() != HoldReason.NO_SPACE)
                                 .isEmpty();
                 PendingChange<Lacking> known =
                         mayLack ? lacksContent.apply(change).map(change::heldBy).orElse(change) : change;

@@ -419,9 +419,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         fetches.start(backlog.handledIndex());
         // While the download queue is full, steps are skipped although they are still needed. Keep their retry
         // state.
-        if (!fetches.isFull()) {
-            retries.dropUntried();
-        }
+        backlog.requestPlanIf(!fetches.isFull() && retries.dropUntried());
 
         observation.dropCommittedSurvivors();
     }

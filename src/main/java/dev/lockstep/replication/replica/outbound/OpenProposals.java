@@ -1,9 +1,9 @@
 package dev.lockstep.replication.replica.outbound;
 
+import dev.lockstep.base.failpoint.Invariant;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
-import dev.lockstep.base.model.Invariant;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.Outcome;

@@ -131,7 +131,7 @@ final class OrderedEvents {
     private static PendingChange<Inode> skipped(
             RelativePath directory, RelativePath path, Completion first, Completion last) {
         return new PendingChange<>(
-                LocalChanges.NO_FILE,
+                LocalChangeFacts.NO_FILE,
                 ChangeKind.SKIPPED,
                 new PendingChange.Place(path, Optional.of(directory)),
                 new PendingChange.Span(Optional.empty(), first, last, 0, false),

@@ -153,7 +153,7 @@ public final class ProposalChecks {
             if (item != null
                     && record != null
                     && !item.hasContentOf(record)
-                    && LocalChanges.isRotated(item, record)
+                    && LocalChangeFacts.isRotated(item, record)
                     && (!item.isRead() || !proposals.contents().ensureCopied(proposed))) {
                 return true;
             }

@@ -67,7 +67,7 @@ public final class ProposalGate implements TurnTaker {
     private final StageTimes times;
     private final CloseOrder order;
     private final OpenProposals proposals;
-    private final LocalChanges changes;
+    private final LocalChangeFacts changes;
     private final ProposalChecks checks;
     private final OlderDisks older;
     private final FirstTurn first;
@@ -85,7 +85,7 @@ public final class ProposalGate implements TurnTaker {
 
     /// The result of evaluating the ordering rules before reconciliation.
     private static final class Selection {
-        private final LocalChanges.Survey survey;
+        private final LocalChangeFacts.Survey survey;
 
         /// The new files that are held back. Reconciliation skips them entirely.
         private final Map<Inode, Held> parked = new HashMap<>();
@@ -101,7 +101,7 @@ public final class ProposalGate implements TurnTaker {
         private final Set<Inode> due = new LinkedHashSet<>();
         private long tookNanos;
 
-        private Selection(LocalChanges.Survey survey) {
+        private Selection(LocalChangeFacts.Survey survey) {
             this.survey = survey;
         }
     }
@@ -109,7 +109,7 @@ public final class ProposalGate implements TurnTaker {
     public ProposalGate(
             FolderTrees trees,
             StageTimes times,
-            LocalChanges changes,
+            LocalChangeFacts changes,
             ProposalChecks checks,
             OpenProposals proposals,
             FirstTurn first,
@@ -256,12 +256,14 @@ public final class ProposalGate implements TurnTaker {
         long nowNanos = times.nowNanos();
         Selection selected = Objects.requireNonNull(selection);
         selection = null;
-        List<List<Step.ProposedChange>> groups = older.admit(plan.steps().stream()
+        List<List<Step.ProposedChange>> all = plan.steps().stream()
                 .filter(Step.Propose.class::isInstance)
                 .map(step -> ((Step.Propose) step).changes())
-                .toList());
+                .toList();
+        List<List<Step.ProposedChange>> groups = older.admit(all);
         Lineup lineup = new Lineup(groups, trees.index());
-        groups.forEach(group -> Lineup.files(group).forEach(file -> selected.survey.add(file, true)));
+        (groups.isEmpty() ? all : groups)
+                .forEach(group -> Lineup.files(group).forEach(file -> selected.survey.add(file, true)));
         Map<Inode, HoldReason> obstacles = checks.obstacles(groups, nowNanos);
         PlannedChanges planned = new PlannedChanges(
                 groups,
@@ -298,7 +300,7 @@ public final class ProposalGate implements TurnTaker {
     ///
     /// @return the files that have to wait for their copies
     private Set<Inode> beginCopies(
-            List<List<Step.ProposedChange>> groups, Set<Inode> refused, LocalChanges.Survey survey) {
+            List<List<Step.ProposedChange>> groups, Set<Inode> refused, LocalChangeFacts.Survey survey) {
         Set<Inode> uncopied = new HashSet<>();
         for (List<Step.ProposedChange> group : groups) {
             for (Step.ProposedChange change : group) {
@@ -370,7 +372,7 @@ public final class ProposalGate implements TurnTaker {
                 order.hurry(one.change().path());
             }
         }
-        verdicts.remove(LocalChanges.NO_FILE);
+        verdicts.remove(LocalChangeFacts.NO_FILE);
         trees.outgoing().hold(verdicts);
         backlog.requestPlanIf(
                 unplanned.update(withoutStep, observation.isComplete(), isFinal && !isAnyUnconfirmed, begunNanos));

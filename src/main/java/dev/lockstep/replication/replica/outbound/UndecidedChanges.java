@@ -1,6 +1,7 @@
 package dev.lockstep.replication.replica.outbound;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.failpoint.Invariant;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Outcome;
 import dev.lockstep.base.model.RelativePath;
@@ -142,6 +143,7 @@ final class UndecidedChanges {
         backlog.outgoing().decided(proposed.agreed());
         proposed.agreed().forEach(agreed -> times.takeProposed(agreed.inode(), 0));
         pending--;
+        Invariant.check(pending >= 0, "a change has one outcome", proposed);
     }
 
     private boolean hasKeptEntry(IndexRecord agreed) {

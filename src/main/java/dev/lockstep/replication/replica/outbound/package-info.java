@@ -9,8 +9,8 @@
 ///
 /// 1. **Scan.** `Scans` debounces the event and reads the file, unless `Scanning` applies backpressure.
 /// 2. **Plan.** `Reconciler` creates a step that proposes the change.
-/// 3. **Check.** [LocalChanges], [ProposalChecks] and [OlderDisks] collect the reasons to wait, and [ContentCopies]
-///    copies a file larger than 32 KiB to a majority of the voters.
+/// 3. **Check.** [LocalChangeFacts], [ProposalChecks] and [OlderDisks] collect the reasons to wait, and
+///    [ContentCopies] copies a file larger than 32 KiB to a majority of the voters.
 /// 4. **Order.** [ProposalGate] asks `OrderRules` for the verdict, and passes allowed changes to [OpenProposals].
 /// 5. **Commit.** The change waits in [QueuedChanges] and [SentProposals]. [Outcomes] then updates the folder index.
 ///    On a reader, [LocalChangePolicy] reverts the change instead.

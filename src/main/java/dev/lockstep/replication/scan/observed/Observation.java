@@ -1,7 +1,7 @@
 package dev.lockstep.replication.scan.observed;
 
+import dev.lockstep.base.failpoint.Invariant;
 import dev.lockstep.base.model.Content;
-import dev.lockstep.base.model.Invariant;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.DiskName;

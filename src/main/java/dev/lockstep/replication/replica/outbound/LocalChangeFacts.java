@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// Describes the local changes that still have to be proposed, as input for the ordering rules. This class
 /// collects only the facts that are known before reconciliation, and makes no decisions. Only the control loop
 /// uses it.
-public final class LocalChanges {
+public final class LocalChangeFacts {
     /// The value of [PendingChange#subject] for a placeholder change that refers to no file.
     static final Inode NO_FILE = Inode.ASIDE;
 
@@ -77,7 +77,8 @@ public final class LocalChanges {
     /// @param position the position of the change; empty until the queue has been drained
     private record Noticed(long sinceNanos, long after, long drain, Optional<Completion> position) {}
 
-    public LocalChanges(FolderTrees trees, Scans scans, PeerContents peers, CloseOrder order, OpenProposals proposals) {
+    public LocalChangeFacts(
+            FolderTrees trees, Scans scans, PeerContents peers, CloseOrder order, OpenProposals proposals) {
         this.index = trees.index();
         this.observation = trees.observation();
         this.scans = scans;
@@ -279,7 +280,7 @@ public final class LocalChanges {
             boolean isNew = (file != null && file.isNew())
                     || ((record == null || isRenamed) && index.at(item.diskName()) == null);
             // A file that was renamed into place may point to the logs of its ordered directory.
-            boolean isPointer = isOrdered && hasLogs && file != null && file.isNamed();
+            boolean isPointer = isOrdered && hasLogs && (isRenamed || (file != null && file.isNamed()));
             return isNew && !isPointer ? ChangeKind.NEW_FILE : ChangeKind.EDIT;
         }
 

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Describes the committed changes that are not in this folder yet, as input for the ordering rules. One instance
 /// serves one reconciliation plan. This class only collects facts and makes no decisions.
-final class RemoteChanges {
+final class RemoteChangeFacts {
     private final FolderTrees trees;
     private final Backlog backlog;
     private final FolderIndex index;
@@ -60,7 +60,7 @@ final class RemoteChanges {
     private final Map<RelativePath, EntryId> deferredHeads = new HashMap<>();
     private final long nowNanos;
 
-    RemoteChanges(FolderTrees trees, Reconciler.Plan plan, PlacingOrder conditions, long nowNanos) {
+    RemoteChangeFacts(FolderTrees trees, Reconciler.Plan plan, PlacingOrder conditions, long nowNanos) {
         this.trees = trees;
         this.backlog = trees.backlog();
         this.index = trees.index();
@@ -152,7 +152,9 @@ final class RemoteChanges {
             return ChangeKind.NEW_FILE;
         }
         if (!UpToDate.hasPath(record, entry, index::main)) {
-            return Rotation.is(record.diskName().name(), entry.name()) ? ChangeKind.OTHER : isOrdered ? ChangeKind.EDIT : ChangeKind.NEW_FILE;
+            return Rotation.is(record.diskName().name(), entry.name())
+                    ? ChangeKind.OTHER
+                    : isOrdered ? ChangeKind.EDIT : ChangeKind.NEW_FILE;
         }
         return record.content().equals(entry.content()) ? ChangeKind.OTHER : ChangeKind.EDIT;
     }
@@ -299,7 +301,8 @@ final class RemoteChanges {
                                 .flatMap(directory -> firstDeferred.getOrDefault(directory, Optional.empty()))
                                 .isPresent()
                 : change.kind() != ChangeKind.APPEND
-                        && change.subject().step() instanceof Step.OnItem && change.subject().entry() != null
+                        && change.subject().step() instanceof Step.OnItem
+                        && change.subject().entry() != null
                         && change.ordered()
                                 .flatMap(directory -> deferred.firstIn(directory, true))
                                 .isPresent();

@@ -1,4 +1,4 @@
-package dev.lockstep.base.model;
+package dev.lockstep.base.failpoint;
 
 /// Checks a condition that only a bug can violate. Unlike `assert`, the check also runs in production, where the node
 /// then logs the failure and exits instead of continuing with a corrupt state.
