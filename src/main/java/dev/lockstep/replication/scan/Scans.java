@@ -547,6 +547,11 @@ public final class Scans {
             return;
         }
         order.take(file, isAhead);
+        if (largeReads.paths().contains(path)) {
+            // The read began before the file was closed. Later files have to wait for the file from now on.
+            var _ = scanner.notice(path, true);
+            order.compared(new Walk.Visit(path, file.sequence(), file.cause()), scanner.observed(path), lastSequence);
+        }
         compare(file.path(), file.sequence(), file.cause());
         if (file.form() != ScanQueue.Queued.Form.DIRECTORY) {
             walkIfDirectory(file.path(), file.sequence());
@@ -669,7 +674,7 @@ public final class Scans {
         });
         Item item = result instanceof ScanResult.Unreadable ? null : scanner.observed(path);
         order.compared(new Walk.Visit(path, sequence, cause), item, lastSequence);
-        if (OrderedDirectories.isMarker(path.name())) {
+        if (OrderedDirectories.isMarker(path.name()) && item != null && item.isRead() && !item.isOpen()) {
             // The directory may not have been known to be ordered when the events arrived.
             demandWritesBefore(path);
         }

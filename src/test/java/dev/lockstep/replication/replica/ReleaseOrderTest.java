@@ -131,10 +131,12 @@ final class ReleaseOrderTest {
     @ValueSource(strings = {"plain", ".git"})
     void markerWaitsForAFileThatWasClosedWhileItWasBeingRead(String name) throws Exception {
         Path directory = Files.createDirectory(solo.folder.resolve(name));
+        FaultyRoot.Faults faults = new FaultyRoot.Faults();
+        solo.seen = root -> FaultyRoot.of(root, faults);
         solo.start();
         Files.write(directory.resolve("data"), new byte[2 << 20]);
-        solo..atOpen(() -> {
-            solo..atOpen(() -> {});
+        faults.atOpen(() -> {
+            faults.atOpen(() -> {});
             assertDoesNotThrow(() -> {
                 for (String file : List.of("data", "DONE")) {
                     Files.writeString(

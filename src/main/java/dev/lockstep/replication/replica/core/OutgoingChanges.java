@@ -148,8 +148,8 @@ public final class OutgoingChanges implements ProposedFiles {
         if (isCompared(state) != (known != null && isCompared(known.state))) {
             boolean _ = isCompared(state) ? toCompare.add(file) : toCompare.remove(file);
         }
-        boolean _ =
-                state instanceof Held held && held.wakeup() == Wakeup.ORDER ? parked.add(file) : parked.remove(file);
+        boolean isParked = state instanceof Held held && held.wakeup() == Wakeup.ORDER;
+        boolean _ = isParked ? parked.add(file) : parked.remove(file);
         Pending pending = known != null ? known : records.computeIfAbsent(file, _ -> new Pending());
         pending.state = state;
         return pending;

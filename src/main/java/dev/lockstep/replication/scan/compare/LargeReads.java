@@ -4,6 +4,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.scan.compare.FileReader.StableRead;
 import dev.lockstep.replication.scan.observed.Subtree;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -73,7 +74,7 @@ public final class LargeReads {
 
     /// Returns the paths of the files that are being read.
     public Set<RelativePath> paths() {
-        return reading.keySet();
+        return Collections.unmodifiableSet(reading.keySet());
     }
 
     public long oldestSequence(Subtree subtree) {
