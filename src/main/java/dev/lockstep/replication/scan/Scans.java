@@ -300,6 +300,9 @@ public final class Scans {
 
     /// Has the open files of an ordered directory read, because the path in it was renamed or deleted.
     private void demandWritesBefore(RelativePath path) {
+        if (order.writes().paths().isEmpty()) {
+            return;
+        }
         order.names()
                 .orderedAbove(path)
                 .ifPresent(directory -> order.writes()
