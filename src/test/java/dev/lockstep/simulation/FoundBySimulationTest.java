@@ -1643,4 +1643,18 @@ final class FoundBySimulationTest {
         assertThat(Simulation.run(Soak.withAnyOptions(seed), snapshots, null).violations())
                 .isEmpty();
     }
+
+    @Test
+    void syncCoversAHardLinkThatIsNotCommittedYet() {
+        happens(0.000000, new Happening.Syncs(1));
+        acts(700.000000, 1, new UserStep.MakeDirectories(at("d/b")), 1);
+        acts(6721.094968, 3, new UserStep.Open(1, at("c"), UserStep.Opening.TRUNCATE), 0);
+        acts(6721.094968, 3, new UserStep.Write(1, 1, 1), 6);
+        acts(6721.094968, 3, new UserStep.Write(1, 2, 2), 0);
+        happens(7947.088964, new Happening.Gathers(3, 906255));
+        acts(10350.198496, 2, new UserStep.Link(at("c"), at("b")), 0);
+        acts(10351.019547, 2, new UserStep.Open(2, at("c"), UserStep.Opening.TRUNCATE), 0);
+        happens(10371.380125, new Happening.Gathers(2, 661854));
+        assertHolds(new Setting(31002630, 3, 1, false, Long.MAX_VALUE, 2000000, true, true, false, true, false));
+    }
 }

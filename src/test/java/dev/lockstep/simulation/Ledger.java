@@ -286,6 +286,16 @@ final class Ledger {
 
     BeforeLoss beforeRestore(SimulatedMachine machine) {
         restoredAway.addAll(undoneCopies(machine));
+        // A copy that was extended in place still contains its earlier versions, which only the index of the copies
+        // lists.
+        Inode index = machine.disk().findOrNull(machine.state(), RelativePath.of("undone-index"));
+        if (index != null) {
+            Oracle.eachFile(index, RelativePath.ROOT, (path, _) -> {
+                if (path.depth() == 2) {
+                    restoredAway.add(Digest.parse(path.name().toString()));
+                }
+            });
+        }
         return beforeLoss(machine);
     }
 

@@ -449,6 +449,10 @@ public final class FolderScanner {
                 isOpen,
                 read.prefixes()));
         compareOtherNames(inode, read.stamp());
+        IndexRecord base = stamp.links() > 1 ? base(inode, diskName) : null;
+        if (base != null && base.stamp().isSameInode(stamp) && !base.content().equals(read.content())) {
+            compareUncommittedLinks(stamp);
+        }
         return read.isGrown() || read.mayGrow()
                 ? new ScanResult.Grown(inode, stamp.isLongerThan(read.stamp()), read.isGrown())
                 : new ScanResult.Compared();
@@ -527,6 +531,16 @@ public final class FolderScanner {
             RelativePath path = item == null || item.stamp().isUnchangedSince(stamp) ? null : index.path(other);
             if (path != null) {
                 otherLinks.add(path);
+            }
+        }
+    }
+
+    /// Like [#compareOtherNames], for the links of an edited file that are not in the folder index yet.
+    private void compareUncommittedLinks(Stamp stamp) {
+        for (Inode other : observation.differing()) {
+            Item item = other.number() == stamp.inode() ? observation.item(other) : null;
+            if (item != null && !item.stamp().isUnchangedSince(stamp)) {
+                Optional.ofNullable(observation.path(item.diskName())).ifPresent(otherLinks::add);
             }
         }
     }
