@@ -48,7 +48,9 @@ public final class NameHistory {
         this.reader = new HistoryReader(view.records());
 
         this.live = view.find(path);
-        view.history(path, RECORDS_MAX).forEach(this::add);
+        // Files that were renamed by one change share a revision. It names the file that was at this path first.
+        live.flatMap(reader::current).ifPresent(this::add);
+        view.history(path, RECORDS_MAX).reversed().forEach(this::add);
         List<Tenure> tenures = tenures(path);
         for (int i = 0; i < Math.min(RECORDS_MAX, tenures.size() - 1); i++) {
             addSinceArrival(tenures.get(i));

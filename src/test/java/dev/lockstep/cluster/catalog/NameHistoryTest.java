@@ -2,6 +2,7 @@ package dev.lockstep.cluster.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import java.util.List;
@@ -121,5 +122,22 @@ final class NameHistoryTest {
         scene.propose(Scene.NODE1, scene.edit(scene.at("old/main.php"), "edited elsewhere"));
 
         assertVersions("shop/main.php", "2", "1");
+    }
+
+    @Test
+    void revisionThatTwoRotatedFilesShareNamesTheFileThatWasAtThePath() {
+        scene.file("log.1", "older");
+        scene.file("log", "newer");
+        scene.propose(
+                Scene.NODE1,
+                new Change.Move(Stream.of(scene.move(scene.at("log.1"), "log.2"), scene.move(scene.at("log"), "log.1"))
+                        .flatMap(move -> move.relocations().stream())
+                        .toList()));
+        move("log.1", "log.2");
+        for (HistoryRecord line : versions("log.2").records()) {
+            Optional<HistoryRecord> restored =
+                    scene.catalog.walk(view -> view.history(RelativePath.of("log.2"), line.revision()));
+            assertThat(restored).contains(line);
+        }
     }
 }
