@@ -29,14 +29,16 @@ public final class OldContents {
     private final FolderRoot state;
     private final RelativePath history;
     private final Prefixes prefixes;
-    private final long openedNanos; private final InstantSource clock;
+    private final long openedNanos;
+    private final InstantSource clock;
     /// The digests of the files that recently moved from the staging directory to the history without ever being
     /// in the folder. The oldest comes first. Each value is the time of the move. Guarded by `this`.
     private final Map<Digest, Long> unplaced = new LinkedHashMap<>();
 
     OldContents(FolderRoot state, RelativePath history, Prefixes prefixes, InstantSource clock) {
         this.openedNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
-        this.clock = clock; this.prefixes = prefixes;
+        this.clock = clock;
+        this.prefixes = prefixes;
         this.state = state;
         this.history = history;
     }

@@ -1,6 +1,5 @@
 package dev.lockstep.disk.content;
 
-import java.util.HashSet;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FileHandle;
@@ -9,6 +8,7 @@ import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 

@@ -1,6 +1,5 @@
 package dev.lockstep.replication.transfer;
 
-import java.util.Random;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.NodeId;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -46,7 +46,8 @@ record SourceChoice(
     List<NodeId> of(Content.File content, Optional<RelativePath> path, List<NodeId> candidates)
             throws InterruptedException {
         boolean hasFellows = readers.get().contains(self) && readers.get().size() > 1;
-        List<NodeId> order = new ArrayList<>(candidates); Random random = new Random(31L * self.hashCode() + content.digest().hashCode());
+        List<NodeId> order = new ArrayList<>(candidates);
+        Random random = new Random(31L * self.hashCode() + content.digest().hashCode());
         if (hasFellows) {
             // Shuffling spreads the downloads of the reader nodes over all nodes that have the content.
             Collections.shuffle(order, random);

@@ -73,8 +73,11 @@ final class ShortfallTest {
         }
     }
 
-    private static int questions(Holders answer) {
+    private static int questions(Holders answer, int otherContents) {
         Shortfall shortfall = lacking(ONE, Optional.empty());
+        for (int i = 0; i < otherContents; i++) {
+            shortfall.add(new Content.File(Digest.of(Bytes.utf8("other " + i)), 3), LINE, seconds(10_000));
+        }
         int asked = 0;
         for (int second = 0; second < 600; second++) {
             for (Digest due : shortfall.due(seconds(second), 10)) {
@@ -87,13 +90,16 @@ final class ShortfallTest {
 
     @Test
     void peersArePolledMoreOftenIfMissingFileDataMayStillExist() {
-        assertThat(questions(held(List.of(), List.of())))
-                .as("no node has the content")
+        assertThat(questions(held(List.of(), List.of()), 1_000))
+                .as("no node has the content, and the queue is long")
                 .isEqualTo(2);
-        assertThat(questions(held(List.of(), List.of(THREE))))
+        assertThat(questions(held(List.of(), List.of()), 0))
+                .as("no node has the content, but one request covers the whole queue")
+                .isEqualTo(8);
+        assertThat(questions(held(List.of(), List.of(THREE)), 0))
                 .as("a node that does not respond may have the content")
                 .isEqualTo(8);
-        assertThat(questions(held(List.of(TWO), List.of())))
+        assertThat(questions(held(List.of(TWO), List.of()), 0))
                 .as("only one node has the content")
                 .isEqualTo(15);
     }

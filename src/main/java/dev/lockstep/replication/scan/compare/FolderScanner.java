@@ -449,10 +449,7 @@ public final class FolderScanner {
                 isOpen,
                 read.prefixes()));
         compareOtherNames(inode, read.stamp());
-        IndexRecord base = stamp.links() > 1 ? base(inode, diskName) : null;
-        if (base != null && base.stamp().isSameInode(stamp) && !base.content().equals(read.content())) {
-            compareUncommittedLinks(stamp);
-        }
+        compareUncommittedLinks(stamp.links() > 1 ? base(inode, diskName) : null, read.content(), stamp);
         return read.isGrown() || read.mayGrow()
                 ? new ScanResult.Grown(inode, stamp.isLongerThan(read.stamp()), read.isGrown())
                 : new ScanResult.Compared();
@@ -536,7 +533,10 @@ public final class FolderScanner {
     }
 
     /// Like [#compareOtherNames], for the links of an edited file that are not in the folder index yet.
-    private void compareUncommittedLinks(Stamp stamp) {
+    private void compareUncommittedLinks(@Nullable IndexRecord base, Content content, Stamp stamp) {
+        if (base == null || !base.stamp().isSameInode(stamp) || base.content().equals(content)) {
+            return;
+        }
         for (Inode other : observation.differing()) {
             Item item = other.number() == stamp.inode() ? observation.item(other) : null;
             if (item != null && !item.stamp().isUnchangedSince(stamp)) {
