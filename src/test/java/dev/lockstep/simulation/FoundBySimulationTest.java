@@ -1657,4 +1657,31 @@ final class FoundBySimulationTest {
         happens(10371.380125, new Happening.Gathers(2, 661854));
         assertHolds(new Setting(31002630, 3, 1, false, Long.MAX_VALUE, 2000000, true, true, false, true, false));
     }
+
+    @Test
+    void writeJustAfterPlacingIsFoundAlthoughTheFileIsRenamed() {
+        happens(0.000000, new Happening.UsesStreams());
+        acts(700.000000, 1, new UserStep.MakeDirectories(at("a")), 0);
+        acts(700.000000, 1, new UserStep.Touch(at("a/a"), 3740328307L), 0);
+        acts(700.143349, 2, new UserStep.MakeDirectories(at("a/a")), 3);
+        acts(700.143349, 2, new UserStep.MakeSymlink(at("a/a/a"), "../outside/1"), 14);
+        happens(924.618789, new Happening.ClockSteps(3, 940282585));
+        acts(1064.289227, 1, new UserStep.Rename(at("a"), at("a~"), RenameMode.REPLACE), 33);
+        acts(1064.289227, 3, new UserStep.Rename(at("a"), at("a"), RenameMode.REPLACE), 0);
+        acts(1065.196116, 1, new UserStep.Open(2, at("a"), UserStep.Opening.EXCLUSIVE), 25);
+        acts(1065.196116, 1, new UserStep.Write(2, 4, 1), 0);
+        acts(1840.622998, 3, new UserStep.MakeDirectories(at("a")), 0);
+        acts(1840.622998, 3, new UserStep.Remove(at("a/a")), 0);
+        acts(1840.622998, 3, new UserStep.Open(5, at("a"), UserStep.Opening.TRUNCATE), 22);
+        acts(1840.622998, 3, new UserStep.Write(5, 7, 2), 4);
+        acts(1840.622998, 3, new UserStep.MakeDirectories(at("a")), 0);
+        acts(1841.255491, 3, new UserStep.Write(5, 8, 4500), 0);
+        acts(1842.365222, 3, new UserStep.Open(6, at("a"), UserStep.Opening.TRUNCATE), 0);
+        acts(1842.365222, 3, new UserStep.Write(6, 11, 1), 2);
+        acts(1842.365222, 3, new UserStep.Write(6, 12, 1), 22);
+        acts(1842.365222, 3, new UserStep.Rename(at("a"), at("t"), RenameMode.REPLACE), 0);
+        acts(1843.342093, 2, new UserStep.Sneak(at("a"), 13), 17);
+        acts(1954.683634, 3, new UserStep.Write(5, 9, 1), 34);
+        assertHolds(new Setting(53007131, 3, 10000000, false, 17, 2000000, true, true, false, true, false));
+    }
 }

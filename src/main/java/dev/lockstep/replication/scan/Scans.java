@@ -319,6 +319,11 @@ public final class Scans {
         now(path, Use.NONE);
     }
 
+    /// Reads a file even if its stat data is unchanged, unless it has been read since this node wrote it.
+    public void reread(RelativePath path) {
+        now(path, Use.CLOSED);
+    }
+
     /// Scans a path again, because the proposal for that file did not take effect.
     public void withdrawn(RelativePath path, Content content) {
         order.withdrawn(path, content);

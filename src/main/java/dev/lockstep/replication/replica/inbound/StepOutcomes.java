@@ -19,9 +19,11 @@ import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StageTimes;
 import dev.lockstep.replication.replica.core.StepRetries;
+import dev.lockstep.replication.scan.DirtyPaths;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.observed.FolderRules;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +92,9 @@ public final class StepOutcomes {
                 if (step instanceof Step.Remove(Item item) && !item.content().isDirectory()) {
                     backlog.outgoing().finished(item.inode());
                 }
+                if (step instanceof Step.Move || step instanceof Step.Exchange) {
+                    rereadIfJustPlaced(((Step.OnItem) step).item());
+                }
                 if (step instanceof Step.Replace(Item item, Entry _, boolean _)) {
                     noteAppend(item.inode());
                     compareOtherNames(item.inode());
@@ -120,6 +125,15 @@ public final class StepOutcomes {
             case StepResult.Refused(RelativePath path, String reason) -> failed(key, path, withMissingInodes(reason));
         }
         return false;
+    }
+
+    /// A program may have written to the file in the moment in which it was placed. Only an event shows that, but
+    /// the event has the old name.
+    private void rereadIfJustPlaced(Item moved) {
+        IndexRecord record = moved.isSettled() ? null : index.record(moved.inode());
+        if (record != null && record.stamp().ctimeNanos() - moved.stamp().ctimeNanos() < DirtyPaths.SETTLE_NANOS) {
+            Optional.ofNullable(index.path(record)).ifPresent(scans::reread);
+        }
     }
 
     /// Finishes the move of a directory to another disk. The directory has been recreated there, so the original

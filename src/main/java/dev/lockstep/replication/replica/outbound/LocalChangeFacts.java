@@ -356,7 +356,9 @@ public final class LocalChangeFacts {
                     Optional.empty());
             Optional<HoldReason> reason =
                     proposals.isAnyEarlier() ? Optional.of(HoldReason.EARLIER_RUN) : ofPosition(change, timing);
-            if (reason.isEmpty() && early.hurrySuccessor(path)) {
+            boolean isUnread =
+                    ordered.isPresent() && scans.isPending(path) && observation.at(record.diskName()) == null;
+            if (reason.isEmpty() && (early.hurrySuccessor(path) || isUnread)) {
                 reason = Optional.of(HoldReason.UNSCANNED);
             }
             changes.put(record.inode(), reason.map(change::heldBy).orElse(change));
