@@ -649,12 +649,21 @@ paths:
       description: The same URL always returns the same bytes, so the response may be cached. The route supports `Range`.
       x-role: read
       x-guests: refused
-      x-confined: [digest, at, check]
+      x-confined: [digest, at, check, ids]
       parameters:
         - $ref: '#/components/parameters/path'
         - {name: digest, in: query, required: true, schema: {type: string}, description: 'The digest that the path has now, or had at `at`'}
         - $ref: '#/components/parameters/at'
         - {name: check, in: query, schema: {type: boolean}, description: 'If this parameter is present, the node only checks the credential'}
+        - name: ids
+          in: query
+          schema: {type: string}
+          description: >-
+            Requests up to 400 current files below the directory `path` at once, by their ids from `/v1/entries`, separated by
+            commas. For each id, the response has a big-endian length of 8 bytes, followed by that many bytes. The length is -1 if
+            the file is elsewhere, is larger than 1 MiB or is not on this node. The client has to verify each file, and to request
+            a missing or wrong one alone. `digest` is the digest of the files' concatenated binary digests, and the response may be
+            cached only if it matches. `Range` is ignored
       responses:
         '200':
           description: The content

@@ -13,6 +13,8 @@ import dev.lockstep.cluster.catalog.store.MemoryStore;
 import dev.lockstep.interfaces.mirror.MirrorEntry;
 import dev.lockstep.interfaces.mirror.MirrorSource;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -149,6 +151,21 @@ final class ReplayedSource implements MirrorSource {
             bytes[bytes.length - 1]++;
         }
         return new ByteArrayInputStream(bytes, (int) offset, happens(10) ? 5 : bytes.length);
+    }
+
+    @Override
+    public Optional<InputStream> openBatch(List<MirrorEntry> files) throws IOException {
+        mayFail();
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        for (MirrorEntry file : files) {
+            byte[] bytes = happens(10)
+                    ? new byte[random.nextInt(31, 35)]
+                    : Objects.requireNonNull(contents.get(file.content())).toArray();
+            new DataOutputStream(body).writeLong(bytes.length);
+            body.writeBytes(bytes);
+        }
+        return Optional.of(new ByteArrayInputStream(
+                body.toByteArray(), 0, happens(5) ? random.nextInt(body.size()) : body.size()));
     }
 
     private void mayFail() throws IOException {

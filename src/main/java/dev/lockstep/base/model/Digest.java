@@ -2,6 +2,7 @@ package dev.lockstep.base.model;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The cryptographic hash that identifies the content of a file.
@@ -29,6 +30,13 @@ public record Digest(Bytes bytes) implements Comparable<Digest> {
             content.digest = known;
         }
         return known;
+    }
+
+    /// Returns a digest that identifies a sequence of contents.
+    public static Digest ofAll(Stream<Content.File> contents) {
+        MessageDigest digester = digester();
+        contents.forEach(one -> digester.update(one.digest().bytes.unsafeArray()));
+        return finish(digester);
     }
 
     /// Returns a new SHA-256 digester. Pass the digester to [#finish] to get the result. This method clones a

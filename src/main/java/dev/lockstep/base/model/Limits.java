@@ -79,5 +79,11 @@ public final class Limits {
             new Pair("a Raft log entry", LOG_ENTRY_BYTES_MAX, "a message", MESSAGE_BYTES_MAX, 1 << 20),
             new Pair("a call", CALL_BYTES_MAX, "a message", MESSAGE_BYTES_MAX, KIBIBYTE));
 
+    /// The maximum number of files that a mirror requests at once. Their ids fit into a URL of 8 KiB.
+    public static final int BATCH_FILES_MAX = 400;
+
+    /// A mirror requests a larger file alone, so that its download can be resumed.
+    public static final int BATCH_FILE_BYTES_MAX = 1 << 20;
+
     private Limits() {}
 }

@@ -58,6 +58,13 @@ public final class FolderContents {
         return null;
     }
 
+    /// Opens the file of a catalog entry, which is faster than a search by digest. Returns null unless the file
+    /// has this content.
+    public @Nullable OpenContent open(EntryId entry, Content.File content) throws IOException {
+        IndexRecord record = index.main(entry);
+        return record == null || !record.content().equals(content) ? null : openHeld(record);
+    }
+
     /// Opens the locally changed file that a pending proposal has registered for this digest. Returns null if
     /// there is no such file, or if the file has been modified since.
     @Nullable

@@ -8,6 +8,7 @@ import dev.lockstep.base.model.Escaped;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.content.ContentCheck;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.Receiver;
 import dev.lockstep.disk.content.read.OpenContent;
@@ -246,6 +247,18 @@ public final class Archives {
             if (overflow != null) {
                 overflow.close();
             }
+        }
+    }
+
+    /// Opens this node's copy of a current file for a client that verifies the digest itself.
+    ///
+    /// @return null if this node lacks the content or cannot read it
+    public @Nullable OpenContent openLocal(EntryId id, Content.File content) {
+        try {
+            OpenContent placed = store.inFolder().open(id, content);
+            return placed == null ? store.open(content.digest(), ContentCheck.STORED_FILES) : placed;
+        } catch (IOException unreadable) {
+            return null;
         }
     }
 }

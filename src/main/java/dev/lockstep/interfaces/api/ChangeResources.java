@@ -68,7 +68,7 @@ final class ChangeResources {
             call.json(new Responses.KnownRange(known.last(), known.first()));
             return;
         }
-        OptionalLong index = PointInTimeParameter.logIndex(changes, "since", since);
+        OptionalLong index = PointInTimeParameter.logIndex(call, changes, "since", since);
         if (index.isEmpty()) {
             unknown(changes.known().first(), call);
             return;

@@ -31,7 +31,7 @@ final class EraseResources {
     void erase(ApiCall call) throws IOException, InterruptedException {
         RelativePath path = call.path();
         RequestBodies.Erase asked = call.body(RequestBodies.Erase.class);
-        long until = untilIndex(asked.olderThan());
+        long until = untilIndex(call, asked.olderThan());
         if (asked.plan() == null || asked.plan()) {
             call.load().awaitTurn();
             ErasurePlan plan = found(eraser.plan(path, until), call);
@@ -58,10 +58,10 @@ final class EraseResources {
         }
     }
 
-    private long untilIndex(@Nullable String olderThan) {
+    private long untilIndex(ApiCall call, @Nullable String olderThan) throws IOException, InterruptedException {
         return olderThan == null
                 ? Long.MAX_VALUE
-                : PointInTimeParameter.logIndex(changes, "olderThan", olderThan)
+                : PointInTimeParameter.logIndex(call, changes, "olderThan", olderThan)
                         .orElseGet(() -> eraser.supersededBefore(Instant.parse(olderThan)));
     }
 

@@ -51,9 +51,12 @@ final class HistoryResources {
 
     /// Converts the request parameter `at` to a log index. The index is -1 if the history does not reach back to
     /// the requested time.
-    private Optional<Long> at(ApiCall call) {
-        return call.parameter("at")
-                .map(text -> PointInTimeParameter.logIndex(changes, "at", text).orElse(-1));
+    private Optional<Long> at(ApiCall call) throws IOException, InterruptedException {
+        String text = call.request().getParameter("at");
+        return text == null
+                ? Optional.empty()
+                : Optional.of(
+                        PointInTimeParameter.logIndex(call, changes, "at", text).orElse(-1));
     }
 
     /// Returns the result if the read succeeded. Otherwise sends an error response and returns null.

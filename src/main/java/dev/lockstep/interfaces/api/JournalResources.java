@@ -118,11 +118,11 @@ final class JournalResources {
 
     /// Converts a request parameter to a log index. Returns `usual` if the parameter is missing, and 0 if the
     /// parameter is a time before the start of the journal.
-    private long logIndex(ApiCall call, String name, long usual) {
+    private long logIndex(ApiCall call, String name, long usual) throws IOException, InterruptedException {
         String given = call.request().getParameter(name);
         return given == null
                 ? usual
-                : PointInTimeParameter.logIndex(changes, name, given).orElse(0);
+                : PointInTimeParameter.logIndex(call, changes, name, given).orElse(0);
     }
 
     private static BiPredicate<Catalog.View, JournalLine> filter(ApiCall call) {

@@ -74,7 +74,7 @@ final class PathResources {
         String given = call.request().getParameter("until");
         long until = given == null
                 ? node.read(Catalog.View::appliedIndex)
-                : PointInTimeParameter.logIndex(node.queries().changes(), "until", given)
+                : PointInTimeParameter.logIndex(call, node.queries().changes(), "until", given)
                         .orElse(0);
         Optional<WriteResult> result =
                 edits(call).deleteDirectory(directory, ETags.condition(call.request()), until, DELETES_FOR);

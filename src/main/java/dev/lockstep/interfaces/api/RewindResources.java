@@ -56,7 +56,7 @@ final class RewindResources {
         String to = asked.to();
         boolean isDeletion = to.equals(DELETION);
         OptionalLong moment =
-                isDeletion ? changes.beforeDeletion(path) : PointInTimeParameter.logIndex(changes, "to", to);
+                isDeletion ? changes.beforeDeletion(path) : PointInTimeParameter.logIndex(call, changes, "to", to);
         if (moment.isEmpty()) {
             call.error(
                     isDeletion ? HttpServletResponse.SC_NOT_FOUND : HttpServletResponse.SC_GONE,

@@ -145,7 +145,7 @@ final class Routes {
                 asOnDisk(Wish.LIST, CHANGES),
                 changes::changes);
         addConfined("/v1/entries/", "consistency at end", asOnDisk(Wish.LIST, ENTRY), tree::entries);
-        addConfined("/v1/contents/", "digest at check", REFUSED, tree::content);
+        addConfined("/v1/contents/", "digest at check ids", REFUSED, tree::content);
         add("GET", "/v1/placed/", READ, NOTHING, ALLOWED, new PlacedResource(node)::placed);
         add("GET", "/v1/journal/", READ, NOTHING, asOnDisk(Wish.LIST, CHANGES), journal::journal);
         add("GET", "/v1/timeline/", READ, NOTHING, REFUSED, journal::timeline);

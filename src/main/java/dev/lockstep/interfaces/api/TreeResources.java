@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// Handles the requests with which a client copies a directory tree: the list of all its entries (`/v1/entries`),
 /// and the content of a file by path and digest (`/v1/contents`).
 final class TreeResources {
+    static final String IMMUTABLE = "max-age=31536000, immutable";
+
     private static final int PAST_TREE_BYTES = 2 << 20;
     private static final int PART_BYTES = 64 << 10;
 
@@ -65,6 +67,11 @@ final class TreeResources {
         }
         mirrors.setBehind(call, true);
         call.load().awaitTurn();
+        Optional<String> ids = call.parameter("ids");
+        if (ids.isPresent()) {
+            BatchResponse.send(node, ids.get(), digest, call);
+            return;
+        }
         ReadResult.Found<FileRevision> found =
                 HistoryResources.found(node.queries().history().find(call.path(), digest, at), call);
         if (found == null) {
@@ -76,17 +83,19 @@ final class TreeResources {
             } else {
                 call.load().awaitFileTurn();
             }
-            call.response().setHeader("Cache-Control", "max-age=31536000, immutable");
+            call.response().setHeader("Cache-Control", IMMUTABLE);
             call.response().setHeader("Vary", "Authorization");
             FileResponse.send(file, call);
         }
     }
 
-    private OptionalLong at(ApiCall call) {
-        return call.parameter("at").stream()
-                .mapToLong(text -> PointInTimeParameter.logIndex(node.queries().changes(), "at", text)
-                        .orElse(-1))
-                .findFirst();
+    private OptionalLong at(ApiCall call) throws IOException, InterruptedException {
+        String text = call.request().getParameter("at");
+        return text == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(
+                        PointInTimeParameter.logIndex(call, node.queries().changes(), "at", text)
+                                .orElse(-1));
     }
 
     /// Streams the entries as one JSON object per line. A directory is sent before the entries that it contains.

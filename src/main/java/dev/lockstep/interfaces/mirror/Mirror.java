@@ -60,6 +60,10 @@ public final class Mirror {
     /// The progress of the downloads for one update.
     public record DownloadProgress(int files, long bytes, long totalBytes) {
         static final DownloadProgress NONE = new DownloadProgress(0, 0, 0);
+
+        DownloadProgress plus(long moreBytes) {
+            return new DownloadProgress(files, bytes + moreBytes, totalBytes);
+        }
     }
 
     /// @param adopts whether to take over a directory that has other files, or that mirrored something else
@@ -179,7 +183,9 @@ public final class Mirror {
         Map<RelativePath, Long> stamps = plan.verified();
         if (!plan.operations().isEmpty()) {
             UpdateWriter writer = new UpdateWriter(disk, downloads, skipped, plan.operations());
-            writer.build(update.position().index());
+            try (var _ = disk.state().stay()) {
+                writer.build(update.position().index());
+            }
             state.begin(announcement(update, plan.operations()));
             boolean isServed = plan.operations().stream().anyMatch(operation -> isServed(operation.path(), update));
             changes = new ChangeCounts(changes.all() + 1, changes.served() + (isServed ? 1 : 0));

@@ -1,6 +1,9 @@
 package dev.lockstep.interfaces.mirror;
 
+import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.read.FileDigests;
@@ -12,22 +15,30 @@ import dev.lockstep.disk.folder.Renames;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.linux.Errno;
+import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
 /// Collects and verifies the contents that an update needs. Each is stored in `downloads/` under its digest, so an
 /// interrupted download resumes after a restart and from any server. Only [#progress] is thread-safe.
 final class MirrorDownloads {
     private static final RelativePath DIRECTORY = RelativePath.of("downloads");
     private static final int BUFFER_BYTES = 64 << 10;
+
+    /// Fewer files are requested one by one, because a cache is more likely to have those responses.
+    private static final int BATCH_FILES_MIN = 8;
 
     private final MirrorDisk disk;
     private final MirrorState state;
@@ -55,7 +66,9 @@ final class MirrorDownloads {
     }
 
     /// Obtains the contents of these files, and discards all other downloads.
-    void fetch(Map<RelativePath, Content.File> files, long index) throws IOException {
+    void fetch(Map<RelativePath, MirrorEntry> entries, long index) throws IOException {
+        Map<RelativePath, Content.File> files = new LinkedHashMap<>();
+        entries.forEach((path, entry) -> files.put(path, (Content.File) entry.content()));
         uses.clear();
         files.values().forEach(content -> uses.merge(content, 1, Integer::sum));
         verified.retainAll(uses.keySet());
@@ -69,15 +82,18 @@ final class MirrorDownloads {
                     "cannot download " + neededBytes + " bytes to",
                     disk.folder().location());
         }
-        long doneBytes = 0;
+        progress = new Mirror.DownloadProgress(files.size(), 0, totalBytes);
         try {
+            Set<Content.File> counted = fetchInBatches(entries.values());
             for (Map.Entry<RelativePath, Content.File> file : files.entrySet()) {
-                progress = new Mirror.DownloadProgress(files.size(), doneBytes, totalBytes);
-                if (!verified.contains(file.getValue()) || disk.state().stat(path(file.getValue())) == null) {
-                    fetch(file.getKey(), file.getValue(), index);
-                    verified.add(file.getValue());
+                if (!counted.remove(file.getValue())) {
+                    Mirror.DownloadProgress before = progress;
+                    if (!verified.contains(file.getValue()) || disk.state().stat(path(file.getValue())) == null) {
+                        fetch(file.getKey(), file.getValue(), index);
+                        verified.add(file.getValue());
+                    }
+                    progress = before.plus(file.getValue().sizeBytes());
                 }
-                doneBytes += file.getValue().sizeBytes();
             }
         } finally {
             progress = Mirror.DownloadProgress.NONE;
@@ -99,6 +115,60 @@ final class MirrorDownloads {
             }
         }
         return bytes;
+    }
+
+    /// Downloads the small contents that cannot be found on this machine, and returns those that have arrived.
+    private Set<Content.File> fetchInBatches(Collection<MirrorEntry> entries) throws IOException {
+        Set<Name> begun = new HashSet<>(MirrorDisk.names(disk.state(), DIRECTORY));
+        Map<Content.File, MirrorEntry> lacking = new LinkedHashMap<>();
+        for (MirrorEntry entry : entries) {
+            Content.File content = (Content.File) entry.content();
+            if (content.sizeBytes() > 0
+                    && content.sizeBytes() <= Limits.BATCH_FILE_BYTES_MAX
+                    && state.pathWith(content).isEmpty()
+                    && !begun.contains(path(content).name())) {
+                lacking.putIfAbsent(content, entry);
+            }
+        }
+        Set<Content.File> arrived = new HashSet<>();
+        for (List<MirrorEntry> batch : lacking.values().stream()
+                .gather(Gatherers.windowFixed(Limits.BATCH_FILES_MAX))
+                .toList()) {
+            InputStream body = lacking.size() < BATCH_FILES_MIN
+                    ? null
+                    : source.openBatch(batch).orElse(null);
+            if (body == null) {
+                break;
+            }
+            try (DataInputStream in = new DataInputStream(body)) {
+                for (MirrorEntry entry : batch) {
+                    receive((Content.File) entry.content(), in, arrived);
+                }
+            } catch (EOFException truncated) {
+                throw new IOException("the download of " + batch.size() + " files was interrupted", truncated);
+            }
+        }
+        return arrived;
+    }
+
+    /// Stores the next content of a batch. A missing or different content is left to a request of its own.
+    private void receive(Content.File content, DataInputStream in, Set<Content.File> arrived) throws IOException {
+        long length = in.readLong();
+        if (length != content.sizeBytes()) {
+            in.skipNBytes(length);
+            return;
+        }
+        byte[] bytes = new byte[(int) length];
+        in.readFully(bytes);
+        if (Digest.of(Bytes.wrap(bytes)).equals(content.digest())) {
+            try (FileHandle target = disk.state().createExclusive(path(content), 0600)) {
+                target.write(ByteBuffer.wrap(bytes), 0);
+            }
+            verified.add(content);
+            arrived.add(content);
+            downloadedBytes += length;
+            progress = progress.plus(length);
+        }
     }
 
     private void fetch(RelativePath path, Content.File content, long index) throws IOException {
@@ -143,8 +213,7 @@ final class MirrorDownloads {
                     target.write(ByteBuffer.wrap(buffer, 0, count), offset);
                     offset += count;
                     downloadedBytes += count;
-                    progress =
-                            new Mirror.DownloadProgress(before.files(), before.bytes() + offset, before.totalBytes());
+                    progress = before.plus(offset);
                 }
             }
         }

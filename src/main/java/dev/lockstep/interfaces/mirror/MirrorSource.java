@@ -63,4 +63,10 @@ public interface MirrorSource {
 
     /// Opens the content that a path had at a log index, beginning at `offset`.
     InputStream open(RelativePath path, Content.File content, long at, long offset) throws IOException;
+
+    /// Opens the contents of up to [Limits#BATCH_FILES_MAX] files with one request. For each file in turn, the
+    /// stream has a length of 8 bytes and then that many bytes. The length is -1 if the server lacks the file.
+    ///
+    /// @return empty if the server does not send batches
+    Optional<InputStream> openBatch(List<MirrorEntry> files) throws IOException;
 }

@@ -49,12 +49,12 @@ final class UpdateWriter {
     void build(long index) throws IOException {
         downloads.salvage(BUILD, _ -> true);
         disk.deletePrivate(BUILD);
-        Map<RelativePath, Content.File> files = new LinkedHashMap<>();
+        Map<RelativePath, MirrorEntry> files = new LinkedHashMap<>();
         operations.stream()
                 .filter(operation -> !operation.isInPlace())
                 .forEach(operation -> operation.subtree().forEach((path, entry) -> {
-                    if (entry.content() instanceof Content.File file) {
-                        files.put(path, file);
+                    if (entry.content() instanceof Content.File) {
+                        files.put(path, entry);
                     }
                 }));
         downloads.fetch(files, index);

@@ -11,6 +11,8 @@ import dev.lockstep.base.model.Revision;
 import dev.lockstep.disk.folder.NativeFolderRoot;
 import dev.lockstep.disk.ignore.IgnoreRules;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -22,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,6 +40,8 @@ final class MirrorTest implements MirrorSource {
     private final List<String> downloads = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private long index;
+    private int batches;
+    private boolean sendsBatches = true;
     private MirrorDisk disk;
 
     @TempDir
@@ -101,6 +106,33 @@ final class MirrorTest implements MirrorSource {
 
         assertThat(copy.resolve("green/page")).hasContent("second");
         assertThat(downloads).containsExactly("blue/page");
+    }
+
+    @Test
+    void thousandFilesNeedThreeRequestsAndOneForEachFileThatABatchLacks() throws IOException {
+        save("green/0-damaged", "damaged");
+        save("green/0-missing", "missing");
+        for (int i = 0; i < 1_000; i++) {
+            save("green/" + i, "file " + i);
+        }
+        advance();
+
+        assertThat(batches).isEqualTo(3);
+        assertThat(downloads).containsExactly("blue/page", "green/0-damaged", "green/0-missing");
+        assertThat(copy.resolve("green/0-damaged")).hasContent("damaged");
+        assertThat(copy.resolve("green/999")).hasContent("file 999");
+    }
+
+    @Test
+    void serverWithoutBatchesIsAskedForEachFile() throws IOException {
+        sendsBatches = false;
+        for (int i = 0; i < 500; i++) {
+            save("green/" + i, "file " + i);
+        }
+        advance();
+
+        assertThat(batches).isOne();
+        assertThat(downloads).hasSize(501);
     }
 
     @Test
@@ -200,5 +232,21 @@ final class MirrorTest implements MirrorSource {
         downloads.add(path.toString());
         return new ByteArrayInputStream(
                 Objects.requireNonNull(contents.get(content)).toArray());
+    }
+
+    @Override
+    public Optional<InputStream> openBatch(List<MirrorEntry> files) throws IOException {
+        batches++;
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        for (MirrorEntry file : files) {
+            Bytes bytes = Objects.requireNonNull(contents.get(file.content()));
+            boolean isMissing = bytes.toUtf8().equals("missing");
+            new DataOutputStream(body).writeLong(isMissing ? -1 : bytes.size());
+            body.writeBytes(
+                    isMissing
+                            ? new byte[0]
+                            : bytes.toUtf8().equals("damaged") ? new byte[bytes.size()] : bytes.toArray());
+        }
+        return sendsBatches ? Optional.of(new ByteArrayInputStream(body.toByteArray())) : Optional.empty();
     }
 }

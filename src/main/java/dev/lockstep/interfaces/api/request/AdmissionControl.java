@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// Admission control for the API: limits the heap that the requests in progress may use. A request that needs
 /// little memory is always admitted, so that a busy node still responds to `status` and `sync`. Thread-safe.
@@ -97,7 +98,20 @@ public final class AdmissionControl {
             }
         }
 
-        /// Waits for a permit to verify a large file. These permits are separate, because verifying can take long.
+        /// Does some work with the permit of [#awaitTurn], and keeps the permit only if the request had it
+        /// before.
+        public <T> T inTurn(Supplier<T> work) throws Busy, InterruptedException {
+            boolean hadTurn = hasTurn;
+            awaitTurn();
+            T result = work.get();
+            if (!hadTurn) {
+                endTurn();
+            }
+            return result;
+        }
+
+        /// Waits for a permit to verify a large file. These permits are separate, because verifying can take
+        /// long.
         public void awaitFileTurn() throws Busy, InterruptedException {
             endTurn();
             turns = fileTurns;

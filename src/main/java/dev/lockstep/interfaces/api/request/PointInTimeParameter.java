@@ -12,18 +12,21 @@ public final class PointInTimeParameter {
 
     private PointInTimeParameter() {}
 
-    /// Converts the parameter to a log index.
+    /// Converts the parameter to a log index. The search for a time reads the journal, and is therefore subject
+    /// to admission control.
     ///
     /// @param name the name of the parameter, for the error message
     /// @return the given log index, or the log index of the last change before the given time. The result is
     ///     empty if the journal does not reach back to that time.
     /// @throws IllegalArgumentException if the text is neither a log index nor a time
-    public static OptionalLong logIndex(Changes changes, String name, String text) {
+    public static OptionalLong logIndex(ApiCall call, Changes changes, String name, String text)
+            throws AdmissionControl.Busy, InterruptedException {
         if (LOG_INDEX.matcher(text).matches()) {
             return OptionalLong.of(Long.parseLong(text));
         }
         try {
-            return changes.before(Instant.parse(text));
+            Instant time = Instant.parse(text);
+            return call.load().inTurn(() -> changes.before(time));
         } catch (DateTimeParseException malformed) {
             throw new IllegalArgumentException(
                     name + " must be a log index or a time such as 2026-12-21T13:00:00Z, not '" + text + "'",

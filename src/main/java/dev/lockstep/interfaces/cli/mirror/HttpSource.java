@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -165,6 +166,23 @@ final class HttpSource implements MirrorSource {
             body.skipNBytes(offset);
         }
         return body;
+    }
+
+    @Override
+    public Optional<InputStream> openBatch(List<MirrorEntry> files) throws IOException {
+        String target = uri("contents", RelativePath.ROOT) + "?digest="
+                + Digest.ofAll(files.stream().map(file -> (Content.File) file.content())) + "&ids="
+                + files.stream().map(file -> Long.toString(file.id())).collect(Collectors.joining(","));
+        try {
+            return Optional.of(servers.get(target, 0, Duration.ZERO).getInputStream());
+        } catch (MirrorServers.ServerFailure failure) {
+            // A server of version 1.1 answers 403 or 404, which a cache's check of the credential may turn into 500.
+            if (failure.status() >= HttpURLConnection.HTTP_BAD_REQUEST
+                    && failure.status() <= HttpURLConnection.HTTP_INTERNAL_ERROR) {
+                return Optional.empty();
+            }
+            throw failure;
+        }
     }
 
     /// Requests something that the server may no longer have.
