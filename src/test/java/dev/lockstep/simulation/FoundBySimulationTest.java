@@ -1684,4 +1684,11 @@ final class FoundBySimulationTest {
         acts(1954.683634, 3, new UserStep.Write(5, 9, 1), 34);
         assertHolds(new Setting(53007131, 3, 10000000, false, 17, 2000000, true, true, false, true, false));
     }
+
+    @Test
+    void pointerIsNotDeletedWhileItsNextVersionIsUnread() {
+        assertThat(Simulation.run(Soak.withAnyOptions(53002439), snapshots, null)
+                        .violations())
+                .isEmpty();
+    }
 }

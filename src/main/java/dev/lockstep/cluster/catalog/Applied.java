@@ -30,6 +30,7 @@ import java.util.Set;
 ///     new parent directories, entries that were renamed because of a conflict, and entries that the commit both
 ///     created and removed
 /// @param entries the touched entries that still exist after the commit
+/// @param moved the touched entries that have got another name or another parent
 /// @param emptied the directories whose recursive deletion is still in progress, because this commit deleted only
 ///     some of their entries
 /// @param contents the file contents that the command carries, regardless of the result
@@ -43,6 +44,7 @@ public record Applied(
         List<Outcome> outcomes,
         Set<EntryId> touched,
         Map<EntryId, Entry> entries,
+        Set<EntryId> moved,
         Set<EntryId> emptied,
         Map<Digest, Bytes> contents,
         List<Superseded> superseded) {

@@ -387,6 +387,7 @@ public final class Catalog implements AutoCloseable {
                 decided.answer.outcomes(),
                 decided.touched,
                 decided.entries,
+                decided.moved,
                 decided.emptied,
                 contents,
                 decided.superseded);
@@ -397,10 +398,11 @@ public final class Catalog implements AutoCloseable {
             Operations.Answer answer,
             Set<EntryId> touched,
             Map<EntryId, Entry> entries,
+            Set<EntryId> moved,
             Set<EntryId> emptied,
             List<Applied.Superseded> superseded) {
         static Decided nothing(Result result) {
-            return new Decided(result, Operations.Answer.NONE, Set.of(), Map.of(), Set.of(), List.of());
+            return new Decided(result, Operations.Answer.NONE, Set.of(), Map.of(), Set.of(), Set.of(), List.of());
         }
     }
 
@@ -488,7 +490,7 @@ public final class Catalog implements AutoCloseable {
             commit(batch, summary.at(logIndex));
             Operations.Answer known =
                     result == Result.DUPLICATE ? Operations.answer(records, operation) : Operations.Answer.NONE;
-            return new Decided(result, known, Set.of(), Map.of(), Set.of(), List.of());
+            return new Decided(result, known, Set.of(), Map.of(), Set.of(), Set.of(), List.of());
         }
         Draft draft = new Draft(records, summary);
         HistoryRecord.Signature signature = new HistoryRecord.Signature(operation.node(), proposal.clockMillis());
@@ -509,7 +511,8 @@ public final class Catalog implements AutoCloseable {
                 batch,
                 after);
         commit(batch, after.with(extent));
-        return new Decided(result, answer, touched, draft.changed(), emptied(proposal, draft), draft.superseded());
+        return new Decided(
+                result, answer, touched, draft.changed(), draft.moved(), emptied(proposal, draft), draft.superseded());
     }
 
     /// Computes [Applied#emptied]. When a node deletes a directory recursively, it proposes a conditional

@@ -120,19 +120,26 @@ final class Draft implements Tree {
     @Override
     public void put(Entry entry) {
         Entry old = entry(entry.id());
-        if (old != null) {
+        CatalogName name = CatalogName.of(entry);
+        boolean isLinked = old != null && CatalogName.of(old).equals(name) && !links.containsKey(name);
+        if (old != null && !isLinked) {
             detach(old);
+        }
+        if (old != null) {
             noteSuperseded(old, entry);
         }
         noteStep(old, entry, HistoryRecord.What.DELETED);
         entries.put(entry.id(), Optional.of(entry));
-        links.put(CatalogName.of(entry), Optional.of(entry.id()));
+        if (!isLinked) {
+            links.put(name, Optional.of(entry.id()));
+        }
     }
 
     @Override
     public void detach(Entry entry) {
         CatalogName catalogName = CatalogName.of(entry);
-        Entry resident = child(catalogName);
+        Entry resident =
+                !links.containsKey(catalogName) && entry.equals(storedEntry(entry.id())) ? entry : child(catalogName);
         // A move of several entries may already have given this entry's old name to another entry. Do not free
         // the name then.
         if (resident != null && resident.id().equals(entry.id())) {
@@ -196,6 +203,18 @@ final class Draft implements Tree {
         Map<EntryId, Entry> changed = HashMap.newHashMap(entries.size());
         entries.forEach((id, entry) -> entry.ifPresent(one -> changed.put(id, one)));
         return changed;
+    }
+
+    /// Computes [Applied#moved].
+    Set<EntryId> moved() {
+        return entries.values().stream()
+                .flatMap(Optional::stream)
+                .filter(entry -> {
+                    Entry old = storedEntry(entry.id());
+                    return old != null && !CatalogName.of(old).equals(CatalogName.of(entry));
+                })
+                .map(Entry::id)
+                .collect(Collectors.toSet());
     }
 
     /// Returns the ids of the entries that the commit has created, changed or removed. This includes entries that

@@ -23,6 +23,8 @@ import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.disk.index.FolderIndex;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -75,7 +77,7 @@ public final class ContentStore {
         this.state = state;
         this.reservations = new Reservations(state);
         this.refused = new RefusedContents(clock);
-        this.inFolder = new FolderContents(folder, index, inline);
+        this.inFolder = new FolderContents(folder, new Location(state, staged, false), index, inline);
         this.partialDownloads = new PartialDownloads(state, staged);
         this.files = new StoredFiles(state, staged, history, partialDownloads);
         this.prefixes = new Prefixes(state, history);
@@ -250,7 +252,7 @@ public final class ContentStore {
                     new Location(state, part, false),
                     target,
                     expected,
-                    new Receiver.Remains(partialDownloads, refused),
+                    new Receiver.Remains(partialDownloads, refused, files.fingerprints()),
                     finished,
                     reservation);
         } catch (IOException failure) {
@@ -282,7 +284,7 @@ public final class ContentStore {
 
     /// Returns whether this number of bytes fits on the disk without pruning old versions. The space reserved for
     /// the Raft log is treated as unavailable.
-    boolean fits(long bytes) throws IOException {
+    public boolean fits(long bytes) throws IOException {
         try (var _ = reservations.free().add(bytes)) {
             return true;
         } catch (InsufficientSpace full) {
@@ -334,7 +336,7 @@ public final class ContentStore {
             Receiver receiver = receive(content, source::dataBytes);
             boolean isCopied = false;
             try {
-                source.read(0, source.sizeBytes(), receiver::write);
+                receiver.copy(source, files.fingerprints().again(content));
                 isCopied = true;
                 return receiver;
             } finally {
@@ -357,6 +359,22 @@ public final class ContentStore {
         state.rename(part, state, files.historyPath(digest), RenameMode.REPLACE);
     }
 
+    /// Writes verified contents to the history, and makes them durable together.
+    public void keepHistoryDurably(Collection<Bytes> contents) throws IOException {
+        List<Receiver> receivers = new ArrayList<>();
+        try (var _ = stay()) {
+            for (Bytes content : contents) {
+                receivers.add(receiveHistory(new Content.File(Digest.of(content), content.size()), content::size));
+                receivers.getLast().writeVerified(content);
+            }
+            Receiver.finishTogether(receivers);
+        } finally {
+            for (Receiver one : receivers) {
+                one.close();
+            }
+        }
+    }
+
     /// Copies a file to the history. The copy is durable when this method returns.
     ///
     /// @throws IOException if the file does not hold this content
@@ -366,7 +384,7 @@ public final class ContentStore {
         }
         try (OpenContent open = new OpenFile(root.openRead(source), content.sizeBytes(), null);
                 Receiver receiver = receive(content, files::historyPath, reservations.unchecked())) {
-            open.read(0, open.sizeBytes(), receiver::write);
+            receiver.copy(open, files.fingerprints().again(content));
             receiver.finish();
         }
     }
@@ -522,6 +540,7 @@ public final class ContentStore {
             }
             source.copyTo(target);
         }
-        return FileDigests.of(target, content.sizeBytes()).equals(content.digest());
+        return FileDigests.of(target, content.sizeBytes(), files.fingerprints().again(content))
+                .equals(content.digest());
     }
 }

@@ -11,6 +11,7 @@ import dev.lockstep.disk.content.read.OpenFile;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.FolderIndex;
@@ -29,14 +30,17 @@ public final class FolderContents {
     private static final int CANDIDATES_MAX = 8;
 
     private final FolderRoot folder;
+    private final Location staged;
     private final FolderIndex index;
     private final InlineContents inline;
     private final Map<Digest, ProposedFile> proposed = new ConcurrentHashMap<>();
 
     private record ProposedFile(RelativePath path, Stamp stamp, Optional<RelativePath> grownAt) {}
 
-    FolderContents(FolderRoot folder, FolderIndex index, InlineContents inline) {
+    /// @param staged the directory with the deleted trees whose files are on their way to the history
+    FolderContents(FolderRoot folder, Location staged, FolderIndex index, InlineContents inline) {
         this.folder = folder;
+        this.staged = staged;
         this.index = index;
         this.inline = inline;
     }
@@ -70,7 +74,7 @@ public final class FolderContents {
     @Nullable
     OpenContent openProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
-        return own == null ? null : openAt(own.path(), own.stamp());
+        return own == null ? null : openAt(folder, own.path(), own.stamp());
     }
 
     /// Like [#openProposed], but also accepts a file that has grown since it was scanned.
@@ -201,9 +205,13 @@ public final class FolderContents {
 
     /// Returns whether the local file for this catalog entry is up to date and has not been modified on disk.
     public boolean holds(Entry entry) {
-        IndexRecord record = index.main(entry.id());
+        return holds(entry.id(), entry.content());
+    }
+
+    public boolean holds(EntryId entry, Content content) {
+        IndexRecord record = index.main(entry);
         try {
-            return record != null && record.content().equals(entry.content()) && isUnchanged(record);
+            return record != null && record.content().equals(content) && isUnchanged(record);
         } catch (IOException unreadable) {
             return false;
         }
@@ -214,7 +222,7 @@ public final class FolderContents {
     /// @return null if there is no regular file at that path
     public @Nullable OpenContent openAt(RelativePath path) throws IOException {
         Stamp stamp = folder.stat(path);
-        return stamp == null || stamp.kind() != Kind.FILE ? null : openAt(path, stamp);
+        return stamp == null || stamp.kind() != Kind.FILE ? null : openAt(folder, path, stamp);
     }
 
     boolean has(Digest digest) throws IOException {
@@ -235,18 +243,29 @@ public final class FolderContents {
     }
 
     private boolean isUnchanged(IndexRecord held) throws IOException {
-        RelativePath path = index.path(held);
-        Stamp stamp = path == null ? null : folder.stat(path);
+        Location at = locate(held);
+        Stamp stamp = at == null ? null : at.root().stat(at.path());
         return stamp != null && stamp.isUnchangedSince(held.stamp());
     }
 
     @Nullable
     OpenContent openHeld(IndexRecord held) throws IOException {
-        RelativePath path = index.path(held);
-        return path == null ? null : openAt(path, held.stamp());
+        Location at = locate(held);
+        return at == null ? null : openAt(at.root(), at.path(), held.stamp());
     }
 
-    private @Nullable OpenContent openAt(RelativePath path, Stamp stamp) throws IOException {
+    private @Nullable Location locate(IndexRecord held) {
+        RelativePath path = index.path(held);
+        if (path != null) {
+            return new Location(folder, path, true);
+        }
+        RelativePath removed = index.pathBelow(Inode.ASIDE, held);
+        return removed == null
+                ? null
+                : new Location(staged.root(), staged.path().resolve(removed), false);
+    }
+
+    private static @Nullable OpenContent openAt(FolderRoot folder, RelativePath path, Stamp stamp) throws IOException {
         try {
             Stamp found = folder.stat(path);
             if (found == null || !found.isUnchangedSince(stamp)) {

@@ -18,15 +18,16 @@ import org.jspecify.annotations.Nullable;
 /// index records for the next ids. In a large index, prefetching is several times faster than one lookup per
 /// file. Not thread-safe.
 public final class NeighbouringFiles {
-    private static final int READ_AHEAD = 320;
-    /// The maximum number of times that index records are prefetched for one request. The number is limited
-    /// because prefetching is useless if the requested files do not have consecutive entry ids.
-    private static final int READS_MAX = 3;
+    private static final int READ_AHEAD = 64;
+    /// Prefetching continues only while it saves this many lookups each time. It is useless if the requested
+    /// files do not have consecutive entry ids.
+    private static final int HITS_MIN = 16;
 
     private final ContentStore store;
     private final FolderIndex index;
     private final Map<Digest, IndexRecord> ahead = new HashMap<>();
     private int reads;
+    private int hits;
 
     NeighbouringFiles(ContentStore store, FolderIndex index) {
         this.store = store;
@@ -35,11 +36,12 @@ public final class NeighbouringFiles {
 
     /// Opens a file content like [ContentStore#open], but first searches the prefetched index records.
     public @Nullable OpenContent open(Digest digest) throws IOException {
-        if (!ahead.containsKey(digest) && reads < READS_MAX) {
+        if (!ahead.containsKey(digest) && hits >= HITS_MIN * reads) {
             reads++;
             index.byContent(digest, 1).forEach(record -> readAhead(record.id()));
         }
         IndexRecord record = ahead.get(digest);
+        hits += record == null ? 0 : 1;
         OpenContent open = record == null ? null : store.inFolder().openHeld(record);
         return open == null ? store.open(digest, ContentCheck.STORED_FILES) : open;
     }

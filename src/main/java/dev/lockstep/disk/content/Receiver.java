@@ -2,9 +2,11 @@ package dev.lockstep.disk.content;
 
 import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.read.Fingerprints;
 import dev.lockstep.disk.content.read.OpenContent;
 import dev.lockstep.disk.content.read.OpenFile;
 import dev.lockstep.disk.content.space.InsufficientSpace;
@@ -18,7 +20,6 @@ import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -42,7 +43,7 @@ public final class Receiver implements AutoCloseable {
     private final RefusedContents refusals;
     private final Finished finished;
     private final Reservations.Reservation reservation;
-    private final MessageDigest digester = Digest.digester();
+    private Fingerprints.Hashing hashing;
     private @Nullable Digest verified;
     private long received;
     private long copiedBytes;
@@ -67,9 +68,9 @@ public final class Receiver implements AutoCloseable {
         void as(Digest digest) throws IOException;
     }
 
-    /// The two objects in which a failed download saves its state for the next attempt. `partialDownloads` keeps
-    /// the bytes received so far, and `refusals` remembers the write error.
-    record Remains(PartialDownloads partialDownloads, RefusedContents refusals) {}
+    /// The objects in which a download leaves its state. After a failure, `partialDownloads` keeps the bytes
+    /// received so far, and `refusals` remembers the write error.
+    record Remains(PartialDownloads partialDownloads, RefusedContents refusals, Fingerprints fingerprints) {}
 
     @FunctionalInterface
     private interface DiskCall {
@@ -96,6 +97,13 @@ public final class Receiver implements AutoCloseable {
         this.part = part.path();
         this.target = target;
         this.expected = expected;
+        this.hashing = remains.fingerprints().first(expected == null ? 0 : expected.sizeBytes());
+    }
+
+    /// Writes a whole content from another file on this node. Call this instead of [#write].
+    void copy(OpenContent own, Fingerprints.Hashing again) throws IOException {
+        hashing = again;
+        own.read(0, own.sizeBytes(), this::write);
     }
 
     /// Copies an earlier revision into the target file, so that unchanged bytes need not be written. Uses a
@@ -122,13 +130,13 @@ public final class Receiver implements AutoCloseable {
     public void keep(ByteBuffer bytes) throws IOException {
         long before = received;
         received += bytes.remaining();
-        digester.update(bytes);
+        hashing.update().accept(bytes);
         syncSince(before);
     }
 
     /// Writes the next bytes. Long runs of zeros become holes in the file.
     public void write(ByteBuffer bytes) throws IOException {
-        digester.update(bytes.duplicate());
+        hashing.update().accept(bytes.duplicate());
         long before = received;
         while (bytes.hasRemaining()) {
             int from = bytes.position();
@@ -144,6 +152,15 @@ public final class Receiver implements AutoCloseable {
             bytes.position(to);
         }
         syncSince(before);
+    }
+
+    /// Writes a whole content whose digest is known already. This replaces [#write] and [#verify].
+    void writeVerified(Bytes content) throws IOException {
+        put(content.buffer());
+        received = content.size();
+        verified = Digest.of(content);
+        reservation.close();
+        beginToSync();
     }
 
     private void syncSince(long before) throws IOException {
@@ -285,7 +302,7 @@ public final class Receiver implements AutoCloseable {
         if (isHoleAtEnd || copiedBytes > received) {
             onDisk(() -> file.truncate(received));
         }
-        Content.File got = new Content.File(Digest.finish(digester), received);
+        Content.File got = new Content.File(hashing.finish().get(), received);
         if (expected != null && !got.equals(expected)) {
             isWorthless = true;
             throw new DigestMismatch(expected);

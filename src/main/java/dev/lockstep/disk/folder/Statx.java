@@ -115,12 +115,13 @@ final class Statx {
         return seconds * NANOS + nanosOfSecond;
     }
 
-    /// Writes the two `struct timespec` values for utimensat(2). The first value leaves the access time
-    /// unchanged, and the second sets the modification time to `mtimeNanos`.
+    /// Writes the two `struct timespec` values for utimensat(2). The access time becomes the current time, and
+    /// the modification time `mtimeNanos`. Linux reports a change of both times as IN_ATTRIB, but a change of the
+    /// mtime alone as a write (fsnotify_change), after which the file would be read again.
     static long putMtime(Scratch scratch, long mtimeNanos) {
         MemorySegment times = scratch.struct();
         times.set(ValueLayout.JAVA_LONG, 0, 0);
-        times.set(ValueLayout.JAVA_LONG, 8, 0x3ffffffe); // UTIME_OMIT
+        times.set(ValueLayout.JAVA_LONG, 8, 0x3fffffff); // UTIME_NOW
         times.set(ValueLayout.JAVA_LONG, 16, Math.floorDiv(mtimeNanos, NANOS));
         times.set(ValueLayout.JAVA_LONG, 24, Math.floorMod(mtimeNanos, NANOS));
         return times.address();

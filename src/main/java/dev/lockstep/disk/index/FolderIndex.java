@@ -263,7 +263,8 @@ public final class FolderIndex implements AutoCloseable {
         boolean _ = visit(keys, visitor);
     }
 
-    /// A cursor over the records of a directory's children, in the order of their names.
+    /// A cursor over the records of a directory's children, in the order of their names. Fills the caches, for a
+    /// caller that changes the records.
     public Cursor<IndexRecord> children(Inode directory) {
         return new Cursor<>((last, limit) -> children(directory, last, limit));
     }
@@ -276,10 +277,15 @@ public final class FolderIndex implements AutoCloseable {
             keys.add(key(BY_INODE, inode(value, 0)));
             return keys.size() < limit;
         });
-        return store.getAll(keys).stream()
+        List<IndexRecord> children = store.getAll(keys).stream()
                 .map(RecordBytes::decode)
                 .sorted(Comparator.comparing(record -> record.diskName().name()))
                 .toList();
+        for (IndexRecord child : children) {
+            records.prime(child.inode(), child);
+            diskNames.prime(child.diskName(), child.inode());
+        }
+        return children;
     }
 
     /// Passes the names of a directory's children to the visitor, without reading their records.
@@ -384,10 +390,15 @@ public final class FolderIndex implements AutoCloseable {
     ///
     /// @return null if one of the file's ancestor directories has no record
     public @Nullable RelativePath path(IndexRecord record) {
+        return pathBelow(Inode.ROOT, record);
+    }
+
+    /// Like [#path], relative to another directory. Returns null if the file is not below it.
+    public @Nullable RelativePath pathBelow(Inode top, IndexRecord record) {
         List<Name> names = new ArrayList<>();
         DiskName at = record.diskName();
         names.add(at.name());
-        while (!at.directory().equals(Inode.ROOT)) {
+        while (!at.directory().equals(top)) {
             IndexRecord directory = record(at.directory());
             if (directory == null || names.size() > DEPTH_MAX) {
                 return null;

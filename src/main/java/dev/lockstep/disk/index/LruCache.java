@@ -50,6 +50,11 @@ public final class LruCache<K, V> {
         unwritten.clear();
     }
 
+    /// Caches a value that the caller has read from the store.
+    void prime(K key, V value) {
+        var _ = add(key, value);
+    }
+
     private Cached<V> add(K key, @Nullable V value) {
         Cached<V> added = new Cached<>(
                 value, OVERHEAD_BYTES + keyBytes.applyAsInt(key) + (value == null ? 0 : valueBytes.applyAsInt(value)));

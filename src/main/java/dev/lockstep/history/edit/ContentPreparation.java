@@ -17,7 +17,8 @@ import dev.lockstep.replication.transfer.PeerContents;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,10 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
             throws IOException, InterruptedException {
         ContentSearch wider = search.including(undoers(file, path));
         wider.adopt(file);
+        // The search below would download a large content only to discard it, so it is left for explaining a failure.
+        if (file.sizeBytes() > Limits.INLINE_BYTES_MAX && edits.replicate(file, path, deadline)) {
+            return Prepared.nothing();
+        }
         switch (wider.open(file)) {
             case ContentSearch.Found.Nowhere(Holders holders) -> {
                 return new Prepared.Nowhere(FolderHistory.unavailable(path.toString(), file, holders));
@@ -56,32 +61,20 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
     ///     files
     public Map<Digest, Bytes> fetchSmall(List<Content.File> files) throws IOException, InterruptedException {
         Map<Digest, Bytes> found = new HashMap<>();
-        List<Content.File> group = new ArrayList<>();
-        long bytes = 0;
-        for (Content.File file : files) {
-            if (file.sizeBytes() > Limits.INLINE_BYTES_MAX || edits.store().isOnDisk(file.digest())) {
-                continue;
-            }
-            if (group.size() == PeerContents.TOGETHER_MAX
-                    || bytes + file.sizeBytes() > PeerContents.TOGETHER_BYTES_MAX) {
-                if (!fetch(group, found)) {
-                    return found;
+        Deque<Content.File> lacking = new ArrayDeque<>();
+        try (var _ = edits.store().stay()) {
+            for (Content.File file : files) {
+                if (file.sizeBytes() <= Limits.INLINE_BYTES_MAX
+                        && !edits.store().isOnDisk(file.digest())) {
+                    lacking.add(file);
                 }
-                group = new ArrayList<>();
-                bytes = 0;
             }
-            group.add(file);
-            bytes += file.sizeBytes();
         }
-        boolean _ = group.isEmpty() || fetch(group, found);
+        while (!lacking.isEmpty()) {
+            Futures.tryAwait(edits.transfer().fetchTogether(PeerContents.takeGroup(lacking)), GROUP_PATIENCE)
+                    .ifPresentOrElse(found::putAll, lacking::clear);
+        }
         return found;
-    }
-
-    /// @return false if the servers did not answer in time
-    private boolean fetch(List<Content.File> group, Map<Digest, Bytes> found) throws InterruptedException {
-        Optional<Map<Digest, Bytes>> answer = Futures.tryAwait(edits.transfer().fetchTogether(group), GROUP_PATIENCE);
-        answer.ifPresent(found::putAll);
-        return answer.isPresent();
     }
 
     /// Returns the nodes on which this file content was written locally at this path and then reverted. This

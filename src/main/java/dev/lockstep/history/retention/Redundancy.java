@@ -12,9 +12,13 @@ import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.replication.replica.FolderReplica;
 import dev.lockstep.replication.transfer.ContentSearch;
 import dev.lockstep.replication.transfer.Holders;
+import dev.lockstep.replication.transfer.PeerContents;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +28,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Ensures that each file content is stored on a majority of the servers (anti-entropy). Copies on readers do not
@@ -42,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class Redundancy {
     private static final int BATCH_RECORDS = 256;
     private static final int ASKED_FOR_MAX = 2 * BATCH_RECORDS;
+    private static final int TOGETHER_EACH_BYTES_MAX = 128 << 10;
     /// The maximum number of superseded file versions that `Pass.unreplaced` tracks. Any further versions are
     /// checked later, when all history records are read again.
     private static final int UNREPLACED_MAX = 1024;
@@ -229,8 +235,11 @@ public final class Redundancy {
         private boolean read() throws IOException, InterruptedException {
             long nowNanos = parts.clock().getAsLong();
             long appliedIndex = parts.catalog().appliedIndex();
-            List<HistoryRecord> again = List.copyOf(unreplaced.values());
-            unreplaced.clear();
+            // During bulk work, each round checks only the oldest of them.
+            List<HistoryRecord> again = unreplaced.values().stream()
+                    .limit(followingSinceNanos.isPresent() ? BATCH_RECORDS / 16 : UNREPLACED_MAX)
+                    .toList();
+            again.forEach(line -> unreplaced.remove(line.entry()));
             for (HistoryRecord line : again) {
                 take(line, nowNanos);
             }
@@ -307,7 +316,8 @@ public final class Redundancy {
             }
             boolean isUnreplaced =
                     parts.store().inFolder().isRecorded(line.entry(), file) && !isCurrent(line.entry(), file);
-            if (!parts.store().has(file.digest())) {
+            if (!(isUnreplaced && parts.store().inFolder().holds(line.entry(), file))
+                    && !parts.store().has(file.digest())) {
                 addLacking(file, line, nowNanos);
             } else if (isUnreplaced && unreplaced.size() < UNREPLACED_MAX) {
                 unreplaced.put(line.entry(), line);
@@ -360,17 +370,46 @@ public final class Redundancy {
             List<Shortfall.Waiting> mine = shortfall.mine(ASKED_FOR_MAX);
             Predicate<Content.File> isWelcome =
                     pruner.welcome(mine.stream().map(Shortfall.Waiting::content).toList());
-            for (Shortfall.Waiting one : mine) {
-                if (parts.clock().getAsLong() - untilNanos > 0) {
+            Set<Content.File> welcome = mine.stream()
+                    .map(Shortfall.Waiting::content)
+                    .filter(isWelcome)
+                    .collect(Collectors.toSet());
+            Set<Digest> copied = copyTogether(
+                    mine.stream().filter(one -> welcome.contains(one.content())).toList(), untilNanos);
+            copied.forEach(shortfall::settle);
+            boolean isAnyTried = !copied.isEmpty();
+            for (Shortfall.Waiting one : mine.stream()
+                    .filter(left -> !copied.contains(left.content().digest()))
+                    .toList()) {
+                if (isAnyTried && parts.clock().getAsLong() - untilNanos > 0) {
                     return true;
                 }
-                if (!isWelcome.test(one.content()) || parts.search().copyToHistory(one.content(), one.holders())) {
+                isAnyTried = true;
+                if (!welcome.contains(one.content()) || parts.search().copyToHistory(one.content(), one.holders())) {
                     shortfall.settle(one.content().digest());
                 } else {
                     shortfall.failed(one.content().digest());
                 }
             }
             return mine.size() == ASKED_FOR_MAX;
+        }
+
+        /// Copies the small contents in groups until the given time, and returns those that have arrived.
+        private Set<Digest> copyTogether(List<Shortfall.Waiting> wanted, long untilNanos) {
+            Deque<Content.File> small = wanted.stream()
+                    .map(Shortfall.Waiting::content)
+                    .filter(one -> one.sizeBytes() <= TOGETHER_EACH_BYTES_MAX)
+                    .collect(Collectors.toCollection(ArrayDeque::new));
+            List<NodeId> holders = wanted.stream()
+                    .flatMap(one -> one.holders().stream())
+                    .distinct()
+                    .toList();
+            Set<Digest> copied = new HashSet<>();
+            boolean isProgress = small.size() > 1;
+            while (isProgress && !small.isEmpty() && parts.clock().getAsLong() - untilNanos <= 0) {
+                isProgress = copied.addAll(parts.search().copyAllToHistory(PeerContents.takeGroup(small), holders));
+            }
+            return copied;
         }
 
         // --- the count ---

@@ -46,6 +46,7 @@ final class UnplacedContents {
     /// last counted.
     private long seenIndex = -1;
 
+    private long placedIndex;
     private boolean isEmpty = true;
     private Census last = new Census();
 
@@ -100,10 +101,14 @@ final class UnplacedContents {
         isEmpty = status.placedIndex() >= status.handledIndex();
         long beganNanos = parts.clock().getAsLong();
         boolean isHurried = keepers.leaving().isPresent() || (isUrgent && !last.isPartial);
+        // A content that cannot be fetched stops the placed index, so there is nothing to find while it advances.
+        boolean isAdvancing = status.placedIndex() > placedIndex;
+        placedIndex = status.placedIndex();
         Census found;
         if (isEmpty || status.placedIndex() >= dueIndex) {
             found = new Census();
-        } else if (beganNanos - searchedNanos >= (isHurried ? 1 : PAUSE_FACTOR) * searchTookNanos) {
+        } else if ((isUrgent || !isAdvancing || last.few + last.nowhere > 0)
+                && beganNanos - searchedNanos >= (isHurried ? 1 : PAUSE_FACTOR) * searchTookNanos) {
             found = search(dueIndex);
             searchedNanos = parts.clock().getAsLong();
             searchTookNanos = searchedNanos - beganNanos;

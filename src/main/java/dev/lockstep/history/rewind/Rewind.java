@@ -2,6 +2,7 @@ package dev.lockstep.history.rewind;
 
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.RelativePath;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class Rewind {
     /// The maximum total size of the small file contents in one result of [#next]. These contents are held in
     /// memory.
-    private static final long BYTES_MAX = 8 << 20;
+    private static final long BYTES_MAX = 4 << 20;
     /// The maximum size of `blockers`, which maps an entry to the entry that is in its way. Further blocked
     /// entries are added once the map has space again.
     private static final int BLOCKERS_MAX = 20_000;
@@ -37,7 +38,7 @@ final class Rewind {
     private final Catalog.View planned;
     private final Counterparts atPlan;
 
-    /// The entries that are already at the right path, and only need their old file content restored. `moving`
+    /// The files that only need their old content restored. `moving`
     /// holds all other entries that have not been rewound yet.
     private final SpillingSet<EntryId> filling;
 
@@ -111,14 +112,8 @@ final class Rewind {
     /// @return an empty list if no changes are left
     List<Reversal> next(Catalog.View now, int limit) {
         RewindRules rules = new RewindRules(then, planned, now, atPlan);
-        List<Reversal> steps = new ArrayList<>();
         while (true) {
-            long bytes = 0;
-            while (pass.hasNext() && steps.size() < limit && bytes < BYTES_MAX) {
-                Optional<Reversal> step = step(rules, now, pass.next());
-                step.ifPresent(steps::add);
-                bytes += step.map(Reversal::inlineBytes).orElse(0L);
-            }
+            List<Reversal> steps = continuePass(rules, now, limit);
             if (!steps.isEmpty()) {
                 return steps;
             }
@@ -144,6 +139,21 @@ final class Rewind {
         }
     }
 
+    /// Like [#next], but returns only changes that do not depend on the outcomes of the previous ones.
+    List<Reversal> nextIndependent(Catalog.View now, int limit) {
+        return isFilling ? continuePass(new RewindRules(then, planned, now, atPlan), now, limit) : List.of();
+    }
+
+    private List<Reversal> continuePass(RewindRules rules, Catalog.View now, int limit) {
+        List<Reversal> steps = new ArrayList<>();
+        for (long bytes = 0; pass.hasNext() && steps.size() < limit && bytes < BYTES_MAX; ) {
+            Optional<Reversal> step = step(rules, now, pass.next());
+            step.ifPresent(steps::add);
+            bytes += step.map(Reversal::inlineBytes).orElse(0L);
+        }
+        return steps;
+    }
+
     /// Returns the changes that rename entries back, if the rewind has left them under a temporary name.
     private List<Reversal> returning(RewindRules rules) {
         return aside.stream()
@@ -158,7 +168,15 @@ final class Rewind {
             case Next.Done() -> settle(item);
             case Next.Stays(String reason) -> leave(item, now, reason);
             case Next.Waits(@Nullable EntryId blocker, String _) -> {
-                if (blocker != null && blockers.size() < BLOCKERS_MAX) {
+                if (blocker == null && !isFilling && isDeletedFile(item)) {
+                    // The directories come first, so there is no need to look at the file again for each level.
+                    moving.remove(item);
+                    filling.add(item);
+                } else if (blocker != null && isFilling) {
+                    filling.remove(item);
+                    moving.add(item);
+                    isProgress = true;
+                } else if (blocker != null && blockers.size() < BLOCKERS_MAX) {
                     blockers.put(item, blocker);
                 }
             }
@@ -172,6 +190,11 @@ final class Rewind {
             }
         }
         return Optional.empty();
+    }
+
+    private boolean isDeletedFile(EntryId item) {
+        Entry earlier = then.entry(item);
+        return earlier != null && earlier.content() instanceof Content.File && planned.entry(item) == null;
     }
 
     /// Returns a change that makes progress if several entries are in each other's way, or empty if there is no

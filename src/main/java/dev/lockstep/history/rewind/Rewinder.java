@@ -40,7 +40,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +83,12 @@ public final class Rewinder {
     private final Workspace workspace;
     private final Semaphore running = new Semaphore(1);
 
+    /// The entries that the last preview has selected, so that the confirmed rewind need not select them again.
+    /// Guarded by `running`.
+    private final SpillingSet<EntryId> entries;
+
+    private Optional<Wish> previewed = Optional.empty();
+
     /// @param readsLastChange reports whether all members support the log format that
     ///     [dev.lockstep.base.model.Change.Expected#changed] needs
     public Rewinder(
@@ -95,6 +100,7 @@ public final class Rewinder {
             BooleanSupplier readsLastChange,
             Workspace workspace) {
         this.workspace = workspace;
+        this.entries = workspace.set(Codec.ENTRY, Workspace.SCOPE_MEMORY_MAX);
         this.catalog = catalog;
         this.readPoint = readPoint;
         this.search = search;
@@ -130,7 +136,12 @@ public final class Rewinder {
             }
         }
 
-        /// Reconstructs the tree to return to. Changes after `now` are taken out too, as in the tree of the preview.
+        private Wish plannedAt(long logIndex) {
+            return new Wish(path, to, OptionalLong.of(logIndex), node, keepsNew, isDeletedOnly, only);
+        }
+
+        /// Reconstructs the tree to return to. Changes after `now` are taken out too, as in the tree of the
+        /// preview.
         CatalogAsOf past(Catalog.View view, Workspace.Scope scope) {
             return only == null
                     ? view.before(to, node, scope)
@@ -150,10 +161,12 @@ public final class Rewinder {
         return with(wish, (past, planned, now, scope) -> {
             RewindSelection selection = new RewindSelection(wish, page, past, planned, replica::isIgnored);
             LostContents lost = new LostContents(selection.count());
-            AtomicBoolean isAnySelected = new AtomicBoolean();
-            selection.select(_ -> isAnySelected.set(true), lost::add);
+            previewed = Optional.empty();
+            entries.clear();
+            selection.select(entries::add, lost::add);
+            previewed = Optional.of(wish.plannedAt(now));
             lost.check();
-            if (!isAnySelected.get() && !wish.path().isRoot() && isUnknown(wish.path(), past, planned)) {
+            if (entries.isEmpty() && !wish.path().isRoot() && isUnknown(wish.path(), past, planned)) {
                 return new RewindResult.Missing("no history was found for " + wish.path());
             }
             return new RewindResult.Planned(selection.count().plan(wish.to(), now, last(planned, wish.to())));
@@ -181,13 +194,17 @@ public final class Rewinder {
     public RewindResult make(Wish wish, String person, Progress progress) throws IOException, InterruptedException {
         return with(wish, (past, planned, now, scope) -> {
             RewindSelection selection = new RewindSelection(wish, null, past, planned, replica::isIgnored);
-            SpillingSet<EntryId> entries = scope.set(Codec.ENTRY);
+            boolean isSelected = wish.only() == null && previewed.equals(Optional.of(wish));
+            previewed = Optional.empty();
             Rewind rewind = new Rewind(past.view(), planned, entries, scope);
             if (wish.only() != null) {
                 // No preview has shown the skipped files, so the result lists them.
                 selection.reportSkippedTo(rewind::skip);
             }
-            selection.select(entries::add, (_, _, _) -> {});
+            if (!isSelected) {
+                entries.clear();
+                selection.select(entries::add, (_, _, _) -> {});
+            }
             return new Run(rewind, Math.toIntExact(entries.size()) + rewind.leftCount(), person, progress).make(now);
         });
     }
@@ -276,9 +293,11 @@ public final class Rewinder {
 
         private void check() throws IOException {
             List<Needed> elsewhere = new ArrayList<>();
-            for (Needed one : needed) {
-                if (!store.isOnDisk(one.content().digest())) {
-                    elsewhere.add(one);
+            try (var _ = store.stay()) {
+                for (Needed one : needed) {
+                    if (!store.isOnDisk(one.content().digest())) {
+                        elsewhere.add(one);
+                    }
                 }
             }
             needed.clear();
@@ -329,13 +348,19 @@ public final class Rewinder {
         private void propose(ExecutorService threads) throws IOException, InterruptedException, TimeoutException {
             long acceptedNanos = System.nanoTime();
             int most = STEPS_MAX;
+            Batch ahead = new Batch(List.of(), List.of());
             while (System.nanoTime() - acceptedNanos < PATIENCE.toNanos()) {
                 int limit = most;
-                List<Rewind.Reversal> next = catalog.walk(view -> rewind.next(view, limit));
+                Batch batch = ahead.steps().isEmpty()
+                        ? prepare(catalog.walk(view -> rewind.next(view, limit)), threads)
+                        : ahead;
+                List<Rewind.Reversal> next = batch.steps();
                 if (next.isEmpty()) {
                     return;
                 }
-                int accepted = propose(next, threads);
+                List<Future<Optional<Outcome>>> outcomes = propose(batch);
+                ahead = prepare(catalog.walk(view -> rewind.nextIndependent(view, limit)), threads);
+                int accepted = record(next, outcomes);
                 if (accepted > 0) {
                     acceptedNanos = System.nanoTime();
                 } else {
@@ -348,11 +373,10 @@ public final class Rewinder {
             }
         }
 
-        /// Proposes one batch of changes. The contents of all small files are fetched first, so that their
-        /// changes can be proposed together and share few log entries.
-        ///
-        /// @return the number of accepted proposals
-        private int propose(List<Rewind.Reversal> unsorted, ExecutorService threads)
+        private record Batch(List<Rewind.Reversal> steps, List<Future<Prepared>> prepared) {}
+
+        /// Fetches the contents of the small files, and starts to copy the large ones.
+        private Batch prepare(List<Rewind.Reversal> unsorted, ExecutorService threads)
                 throws IOException, InterruptedException, TimeoutException {
             List<Rewind.Reversal> steps = unsorted.stream()
                     .sorted(Comparator.comparing(Rewinder::isLarge))
@@ -362,16 +386,30 @@ public final class Rewinder {
                     .distinct()
                     .toList();
             Map<Digest, Bytes> fetched = await(threads.submit(() -> contents.fetchSmall(needed)));
-            List<Future<Prepared>> prepared = steps.stream()
-                    .map(step -> threads.submit(() -> prepare(step, fetched)))
-                    .toList();
+            return new Batch(
+                    steps,
+                    steps.stream().map(step -> prepare(step, fetched, threads)).toList());
+        }
+
+        /// Waits for all small files first, so that their changes share few log entries.
+        private List<Future<Optional<Outcome>>> propose(Batch batch)
+                throws IOException, InterruptedException, TimeoutException {
+            List<Rewind.Reversal> steps = batch.steps();
+            List<Future<Prepared>> prepared = batch.prepared();
+            boolean hasLastChange = readsLastChange.getAsBoolean();
             for (int i = 0; i < steps.size() && !isLarge(steps.get(i)); i++) {
                 await(prepared.get(i));
             }
             List<Future<Optional<Outcome>>> outcomes = new ArrayList<>();
             for (int i = 0; i < steps.size(); i++) {
-                outcomes.add(propose(steps.get(i), await(prepared.get(i))));
+                outcomes.add(propose(steps.get(i), await(prepared.get(i)), hasLastChange));
             }
+            return outcomes;
+        }
+
+        /// Waits for the outcomes, and returns the number of accepted changes.
+        private int record(List<Rewind.Reversal> steps, List<Future<Optional<Outcome>>> outcomes)
+                throws IOException, InterruptedException, TimeoutException {
             int accepted = 0;
             for (int i = 0; i < steps.size(); i++) {
                 switch (await(outcomes.get(i)).orElse(null)) {
@@ -387,26 +425,27 @@ public final class Rewinder {
             return accepted;
         }
 
-        private Prepared prepare(Rewind.Reversal step, Map<Digest, Bytes> fetched)
-                throws IOException, InterruptedException {
+        private Future<Prepared> prepare(Rewind.Reversal step, Map<Digest, Bytes> fetched, ExecutorService threads) {
             if (step.content().isEmpty()) {
-                return Prepared.nothing();
+                return CompletableFuture.completedFuture(Prepared.nothing());
             }
             Content.File file = step.content().get();
             Bytes small = fetched.get(file.digest());
             if (small != null) {
-                return new Prepared.Ready(Optional.of(small));
+                return CompletableFuture.completedFuture(new Prepared.Ready(Optional.of(small)));
             }
             Duration patience = DECISION.plus(TIME_PER_MEBIBYTE.multipliedBy(file.sizeBytes() >> 20));
-            return contents.prepare(file, step.paths().getFirst(), System.nanoTime() + patience.toNanos());
+            return threads.submit(
+                    () -> contents.prepare(file, step.paths().getFirst(), System.nanoTime() + patience.toNanos()));
         }
 
-        private CompletableFuture<Optional<Outcome>> propose(Rewind.Reversal step, Prepared prepared) {
+        private CompletableFuture<Optional<Outcome>> propose(
+                Rewind.Reversal step, Prepared prepared, boolean hasLastChange) {
             return switch (prepared) {
                 case Prepared.Ready(Optional<Bytes> inline) ->
                     replica.propose(
                                     step.paths(),
-                                    readsLastChange.getAsBoolean()
+                                    hasLastChange
                                             ? step.change()
                                             : step.change().byContentOnly(),
                                     inline,

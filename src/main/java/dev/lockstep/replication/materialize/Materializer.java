@@ -2,9 +2,11 @@ package dev.lockstep.replication.materialize;
 
 import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.ExtendedAttributes;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.disk.content.Staging;
 import dev.lockstep.disk.folder.EntryPermissions;
 import dev.lockstep.disk.folder.FolderException;
@@ -23,6 +25,7 @@ import dev.lockstep.replication.scan.observed.Observation;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +63,7 @@ public final class Materializer {
     private final Moves moves;
     private final NewEntries created;
     private final Removals removals;
+    private final RemovedTrees removedTrees;
     /// For each file, how often its replacement was reverted because a program had the file open for writing.
     private final Map<Inode, Integer> undoneExchanges = new HashMap<>();
 
@@ -91,8 +95,22 @@ public final class Materializer {
 
         this.appends = new Appends(index, observation, takenOut.contents(), owners.xattrs(), new HashSet<>());
         this.removals = new Removals(index, observation, locations, staging, doubtful, ignored);
+        this.removedTrees = new RemovedTrees(index, observation, locations, staging, removals, takenOut);
         this.created = new NewEntries(index, observation, owners, locations, staging, ignored);
         this.moves = new Moves(index, observation, locations, staging, created::place);
+    }
+
+    /// Records the intents of many changes of attributes with a single write to the folder index.
+    public void announce(List<Step> steps) {
+        for (Step step : steps) {
+            if (step instanceof Step.SetAttributes(Item item, Attributes to)) {
+                IndexRecord record = index.record(item.inode());
+                if (record != null && record.intent().isEmpty() && item.isAs(record)) {
+                    index.putLater(record.intending(record.diskName(), to));
+                }
+            }
+        }
+        index.write();
     }
 
     /// Runs a step that changes an existing file or directory.
@@ -120,8 +138,8 @@ public final class Materializer {
         return locations;
     }
 
-    public Removals removals() {
-        return removals;
+    public RemovedTrees removedTrees() {
+        return removedTrees;
     }
 
     public NewEntries created() {
@@ -261,12 +279,15 @@ public final class Materializer {
 
     private StepResult setAttributes(Item item, Attributes to, Location at) throws IOException {
         IndexRecord record = index.record(item.inode());
-        Stamp now = owners.xattrs().stat(at.root(), at.path());
+        Stamp now = stat(item, to, at);
         if (record == null || now == null || !isUnchanged(now, item)) {
             return changed(at);
         }
         IndexRecord base = record.resumed(item.diskName(), item.attributes());
-        index.put(base.intending(base.diskName(), to));
+        IndexRecord intending = base.intending(base.diskName(), to);
+        if (!intending.equals(record)) {
+            index.put(intending);
+        }
         Attributes wanted = Owners.keepingOwnBits(to, item.attributes(), now);
         EntryPermissions permissions = at.root().rights(at.path(), now);
         ExtendedAttributes extended = item.attributes().extended();
@@ -279,10 +300,10 @@ public final class Materializer {
                         owners.xattrs().give(extended, to.extended(), now, permissions),
                         Owners.like(to, now, at),
                         permissions);
-        if (!item.content().isDirectory()) {
+        if (!item.content().isDirectory() && now.mtimeNanos() != to.mtimeNanos()) {
             at.root().setMtime(at.path(), to.mtimeNanos());
         }
-        Stamp after = owners.xattrs().stat(at.root(), at.path());
+        Stamp after = stat(item, to, at);
         if (after != null
                 && after.isSameInode(now)
                 && !after.isAllowedAs(given)
@@ -296,9 +317,20 @@ public final class Materializer {
             index.put(base);
             return changed(at);
         }
-        index.put(base.with(to).seen(after, false));
+        index.putLater(base.with(to).seen(after, false));
         observation.settle(item.inode());
         return new StepResult.Done();
+    }
+
+    /// Skips reading the ACLs of a file that has none and gets none. If a program adds one, its event reveals
+    /// that.
+    private @Nullable Stamp stat(Item item, Attributes to, Location at) throws IOException {
+        boolean isPlain = item.content() instanceof Content.File
+                && "".equals(item.stamp().lists())
+                && Owners.withoutLists(to).equals(to)
+                && owners.xattrs().selection() == AttributeSelection.NONE;
+        Stamp now = isPlain ? at.root().stat(at.path()) : owners.xattrs().stat(at.root(), at.path());
+        return isPlain && now != null ? now.having("") : now;
     }
 
     /// Returns whether a program changed the file while this node was setting its attributes. Permissions that

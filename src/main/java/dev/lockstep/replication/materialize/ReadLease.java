@@ -58,7 +58,7 @@ final class ReadLease implements AutoCloseable {
     ///
     /// @param at a location outside the folder, where no program opens the file by name
     static State stateOf(Location at, Content content) throws IOException {
-        try (ReadLease lease = new ReadLease(at, content)) {
+        try (ReadLease lease = new ReadLease(at, content, true)) {
             if (lease.isBusy) {
                 return State.OPEN;
             }

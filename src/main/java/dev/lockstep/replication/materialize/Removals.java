@@ -4,7 +4,6 @@ import static dev.lockstep.replication.materialize.Materializer.changed;
 
 import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.base.model.Content;
-import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.Staging;
 import dev.lockstep.disk.folder.FolderException;
@@ -14,21 +13,14 @@ import dev.lockstep.disk.folder.Renames;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
-import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.replication.reconcile.Item;
-import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 
 /// Removes deleted entries from the folder, and moves their files to the history. A file is removed under a
 /// [ReadLease], and only if the file has not changed since it was scanned. Only the control loop uses this class.
-public final class Removals {
+final class Removals {
     /// The folder index is written after this many removals. If the node is killed, only a few index records then
     /// refer to removed files, so the next start does not mistake them for a mass deletion.
     private static final int UNWRITTEN_MAX = 64;
@@ -71,7 +63,7 @@ public final class Removals {
     ///
     /// @param path the path that the file has in the folder, or had before its directory was moved out of the
     ///     folder
-    private StepResult removeFile(Item item, Location at, RelativePath path) throws IOException {
+    StepResult removeFile(Item item, Location at, RelativePath path) throws IOException {
         IndexRecord record = index.record(item.inode());
         if (record == null) {
             return new StepResult.Changed(path);
@@ -111,7 +103,7 @@ public final class Removals {
 
     private void forget(IndexRecord record) {
         index.removeLater(record.inode());
-        if (record.isSpare() || record.content().isDirectory() || ++removed % UNWRITTEN_MAX == 0) {
+        if (record.isSpare() || ++removed % UNWRITTEN_MAX == 0) {
             index.write();
         }
         observation.settle(record.inode());
@@ -145,119 +137,6 @@ public final class Removals {
         }
         index.remove(item.inode());
         observation.settle(item.inode());
-        return new StepResult.Done();
-    }
-
-    // --- whole trees ---
-
-    /// Removes a directory tree. The tree is first moved out of the folder with one rename, so that programs see
-    /// either the whole tree or nothing. Its files are removed afterwards.
-    ///
-    /// If a program has written into the tree in the meantime, the directory is returned to the folder with the
-    /// changed files. If the node is killed during the removal, the node moves the directory back at its next
-    /// start.
-    ///
-    /// @return the result of each step. The list is empty if the tree was left in the folder because it contains,
-    ///     or may contain, an uncommitted, ignored or open file.
-    public List<StepResult> removeWhole(Step.RemoveTree tree) {
-        Item top = tree.top();
-        Location at = locations.of(top.diskName());
-        IndexRecord record = index.record(top.inode());
-        Map<Inode, RelativePath> paths = at == null ? Map.of() : paths(tree);
-        try {
-            if (at == null
-                    || record == null
-                    || locations.obstacle(top.diskName()) != null
-                    || !isAsPlanned(tree, at, paths)) {
-                return List.of();
-            }
-            Location out = staging.removedTree(record);
-            at.root().rename(at.path(), out.root(), out.path(), RenameMode.REPLACE);
-            FailPoint.PLACING_TREE.pass();
-            return empty(tree, at, out, paths);
-        } catch (IOException refused) {
-            // The caller falls back to removing the files one by one, and any error is reported then.
-            return List.of();
-        }
-    }
-
-    /// Returns the path of each file relative to the top directory of the tree.
-    private static Map<Inode, RelativePath> paths(Step.RemoveTree tree) {
-        Map<Inode, RelativePath> paths = new HashMap<>();
-        for (Step.Remove step : tree.steps().reversed()) {
-            RelativePath directory = paths.get(step.item().diskName().directory());
-            paths.put(
-                    step.item().inode(),
-                    directory == null
-                            ? RelativePath.ROOT
-                            : directory.child(step.item().diskName().name()));
-        }
-        return paths;
-    }
-
-    private static Location below(Location top, RelativePath path) {
-        Location at = top;
-        for (Name name : path.names()) {
-            at = at.child(name);
-        }
-        return at;
-    }
-
-    private boolean isAsPlanned(Step.RemoveTree tree, Location top, Map<Inode, RelativePath> paths) throws IOException {
-        Map<Inode, Integer> entries = new HashMap<>();
-        for (Step.Remove step : tree.steps()) {
-            Item item = step.item();
-            Location at = below(top, Objects.requireNonNull(paths.get(item.inode())));
-            entries.merge(item.diskName().directory(), 1, Integer::sum);
-            if (item.inode().device() != Inode.ROOT.device()
-                    || !Materializer.isUnchanged(at.root().stat(at.path()), item)
-                    || !(item.content().isDirectory()
-                            ? at.root().list(at.path()).size() == entries.getOrDefault(item.inode(), 0)
-                            : isClosed(item, at))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /// Returns whether the file is certainly not open for writing and has no other hard links. Hard links are
-    /// excluded because renaming one link changes the stat data of the others.
-    private static boolean isClosed(Item file, Location at) throws IOException {
-        try (ReadLease lease = new ReadLease(at, file.content(), true)) {
-            return file.stamp().links() == 1 && lease.isCertain() && !lease.isBusy();
-        }
-    }
-
-    private List<StepResult> empty(Step.RemoveTree tree, Location top, Location out, Map<Inode, RelativePath> paths) {
-        List<StepResult> results = new ArrayList<>();
-        for (Step.Remove step : tree.steps()) {
-            Item item = step.item();
-            RelativePath inside = Objects.requireNonNull(paths.get(item.inode()));
-            Location at = below(out, inside);
-            results.add(Locations.act(
-                    below(top, inside),
-                    was -> item.content().isDirectory()
-                            ? removeEmptied(item, at, was)
-                            : removeFile(item, at, was.path())));
-        }
-        if (!(results.getLast() instanceof StepResult.Done)) {
-            results.set(results.size() - 1, Locations.act(top, _ -> {
-                takenOut.giveBack(out, top.path());
-                return changed(top);
-            }));
-        }
-        return results;
-    }
-
-    private StepResult removeEmptied(Item directory, Location at, Location was) throws IOException {
-        IndexRecord record = index.record(directory.inode());
-        if (record == null
-                || !Moves.isThere(directory, at)
-                || !at.root().list(at.path()).isEmpty()) {
-            return changed(was);
-        }
-        at.root().rmdir(at.path());
-        forget(record);
         return new StepResult.Done();
     }
 }

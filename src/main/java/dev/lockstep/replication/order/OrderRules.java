@@ -1,5 +1,6 @@
 package dev.lockstep.replication.order;
 
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.order.OrderVerdict.Hold;
 import dev.lockstep.replication.order.PendingChange.ChangeKind;
 import java.util.Optional;
@@ -171,6 +172,23 @@ public final class OrderRules {
         boolean isRechecked = cause.reason().isPolled()
                 || (reason != cause.reason() && cause.reason().isTransfer() && !cause.isSlow());
         return new Hold(reason, isRechecked ? OptionalLong.of(nowNanos + RECHECK_NANOS) : OptionalLong.empty(), cause);
+    }
+
+    /// Decides whether a change may be sent ahead of another one that is already waiting for its proposal. Both
+    /// may proceed, and neither is a rename.
+    public static boolean mayOvertake(PendingChange<?> change, PendingChange<?> queued) {
+        RelativePath directory = change.path().parent();
+        boolean isRelated = change.path().startsWith(queued.path())
+                || (change.kind() == ChangeKind.NEW_FILE
+                        ? queued.path().startsWith(directory)
+                        : queued.path().parent().equals(directory));
+        return change.kind().isFile()
+                && change.ordered().isEmpty()
+                && !isRelated
+                && (queued.kind().isFile()
+                        ? change.pace() == PendingChange.Pace.BESIDE_BULK_COPY
+                                && queued.pace() == PendingChange.Pace.IN_BULK_COPY
+                        : queued.kind() != ChangeKind.SYMLINK);
     }
 
     /// Returns whether the change has been waiting for at least [#OVERTAKE_AFTER_NANOS].

@@ -35,7 +35,7 @@ public record PendingChange<K>(
         /// Any other file that is open for writing. It neither waits for other changes nor delays them.
         OPEN_FILE;
 
-        boolean isFile() {
+        public boolean isFile() {
             return this == NEW_FILE || this == EDIT;
         }
     }
@@ -46,7 +46,9 @@ public record PendingChange<K>(
         /// A single file that takes a long time to read or to transfer.
         SLOW,
         /// A file in a directory with few changes, saved while a bulk copy is in progress in other directories.
-        BESIDE_BULK_COPY
+        BESIDE_BULK_COPY,
+        /// A file of a bulk copy, see [BulkWork].
+        IN_BULK_COPY
     }
 
     /// The paths that determine which other changes this change waits for.

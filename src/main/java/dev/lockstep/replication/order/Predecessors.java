@@ -47,6 +47,7 @@ public final class Predecessors {
     /// The held-back changes that were made on one server.
     private static final class OfOrigin {
         private final DirectoriesAbove<Obstacle> files = new DirectoriesAbove<>();
+        private final Map<RelativePath, Obstacle> filesIn = new HashMap<>();
         private final Map<RelativePath, Obstacle> slowFiles = new HashMap<>();
         private @Nullable Obstacle besideBulkCopy;
 
@@ -115,6 +116,7 @@ public final class Predecessors {
             origin.slowFiles.putIfAbsent(change.path().parent(), held.cause());
         } else if (change.kind().isFile()) {
             origin.files.add(change.path().parent(), held.cause());
+            origin.filesIn.putIfAbsent(change.path().parent(), held.cause());
             if (change.pace() == Pace.BESIDE_BULK_COPY && !OrderRules.isOverdue(change, nowNanos)) {
                 origin.besideBulkCopy = held.cause();
             }
@@ -146,7 +148,8 @@ public final class Predecessors {
         return find(
                 file,
                 origin -> file.pace() == Pace.BESIDE_BULK_COPY
-                        ? Optional.ofNullable(origin.besideBulkCopy)
+                        ? Optional.ofNullable(
+                                origin.filesIn.getOrDefault(file.path().parent(), origin.besideBulkCopy))
                         : origin.files.get(RelativePath.ROOT));
     }
 

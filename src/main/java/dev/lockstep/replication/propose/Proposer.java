@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
 /// Only the folder's control loop uses this class.
 public final class Proposer {
     private static final int IN_FLIGHT_MAX = 4;
+    private static final int SATURATING_CHANGES = 512;
     /// The maximum number of proposals in flight over a high-latency link, where an outcome takes several round
     /// trips.
     private static final int FAR_IN_FLIGHT_MAX = 12;
@@ -168,6 +169,14 @@ public final class Proposer {
     public boolean hasRoom() {
         int window = cluster.windowBytes().getAsInt();
         return hasSession() && !isRetrying && (window == 0 ? inFlight.size() < IN_FLIGHT_MAX : fitsIntoWindow(window));
+    }
+
+    /// Returns whether this many changes in flight keep a nearby cluster busy. More would only delay the next
+    /// save.
+    public boolean isSaturatedBy(long changes) {
+        return (changes >= SATURATING_CHANGES
+                        || (changes >= SATURATING_CHANGES / 4 && inFlight.size() >= IN_FLIGHT_MAX - 1))
+                && cluster.windowBytes().getAsInt() == 0;
     }
 
     /// Returns whether another proposal may be sent over a high-latency link. The unanswered proposals may total

@@ -1,6 +1,7 @@
 package dev.lockstep.replication.reconcile;
 
 import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
@@ -43,6 +44,7 @@ final class Arrangement {
     private final Set<Inode> used = new HashSet<>();
     private final Map<Inode, Boolean> claimedDirectories = new HashMap<>();
     private final Set<Inode> adopted = new HashSet<>();
+    private final Map<EntryId, List<Entry>> withoutParent = new HashMap<>();
 
     Arrangement(Trees trees, Reconciler.Placement placement) {
         this.trees = trees;
@@ -62,7 +64,11 @@ final class Arrangement {
     void place(Entry entry) {
         DiskName target = trees.target(entry);
         Item occupant = target == null ? null : trees.disk().at(target);
-        if (target != null && occupant == null && !trees.undecided().contains(target)) {
+        if (target == null) {
+            withoutParent
+                    .computeIfAbsent(entry.parent(), _ -> new ArrayList<>())
+                    .add(entry);
+        } else if (occupant == null && !trees.undecided().contains(target)) {
             steps.add(new Step.Create(entry, target));
         } else if (occupant != null && trees.isUntouched(occupant) && isSwappedWithNewEntry(occupant)) {
             Inode directory = occupant.diskName().directory();
@@ -95,6 +101,10 @@ final class Arrangement {
                 && !trees.isRotated(item)
                 && !placement.isFailing(next.id())
                 && !placement.isInOrderedDirectory(next);
+    }
+
+    Map<EntryId, List<Entry>> withoutParent() {
+        return withoutParent;
     }
 
     /// Removes nothing below a directory that gets another entry, because that entry may have the same files.

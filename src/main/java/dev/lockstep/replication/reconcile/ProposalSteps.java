@@ -121,7 +121,7 @@ final class ProposalSteps {
     /// until no earlier proposal is pending and all missing files are known.
     ///
     /// There are two exceptions. First, a rename or deletion does not wait if no other change depends on it.
-    /// Second, new and edited files do not wait for a deletion that is too large for one plan, provided that no
+    /// Second, new and edited files do not wait for a large deletion, provided that no
     /// file was renamed.
     ///
     /// @param isPartial whether more files are missing than the plan has compared
@@ -135,7 +135,7 @@ final class ProposalSteps {
         boolean freesNames = !deleted.isEmpty() || !moved.isEmpty();
         if (freesNames && (isPartial || !trees.undecided().isEmpty())) {
             steps.addAll(independent);
-            if (isPartial && moved.isEmpty()) {
+            if ((isPartial || deleted.size() > Proposal.GROUP_MAX) && moved.isEmpty()) {
                 created.removeIf(item -> trees.index().at(item.diskName()) != null);
                 create(steps);
                 steps.addAll(edited);

@@ -9,6 +9,7 @@ import dev.lockstep.base.model.naming.DiscardedNames;
 import dev.lockstep.base.model.naming.LockFiles;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.ignore.GeneratedFiles;
+import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
@@ -102,6 +103,8 @@ public final class Reconciler {
     /// @param isPartial whether more files are missing from the disk than this plan has compared
     /// @param awaitingLater the symlinks that are waiting only for files that were committed after the symlink,
     ///     or for files that this plan does not know about
+    /// @param withoutParent for each directory that the folder lacks, the entries to create in it as soon as it
+    ///     exists
     /// @param entries the entries that this plan has read from the catalog; the value is empty for a deleted
     ///     entry
     public record Plan(
@@ -110,6 +113,7 @@ public final class Reconciler {
             boolean isAwaiting,
             boolean isPartial,
             Set<EntryId> awaitingLater,
+            Map<EntryId, List<Entry>> withoutParent,
             Map<EntryId, Optional<Entry>> entries) {
         /// Returns this plan without the steps that change the folder.
         public Plan withoutWrites() {
@@ -117,7 +121,7 @@ public final class Reconciler {
                     .filter(step ->
                             step instanceof Step.Rebase || step instanceof Step.Forget || step instanceof Step.Propose)
                     .toList();
-            return new Plan(others, left, isAwaiting, isPartial, awaitingLater, entries);
+            return new Plan(others, left, isAwaiting, isPartial, awaitingLater, Map.of(), entries);
         }
     }
 
@@ -186,6 +190,7 @@ public final class Reconciler {
                 reconciler.arrivals.isAnyAwaited(),
                 isPartial,
                 reconciler.arrivals.awaitingLater(),
+                reconciler.arrangement.withoutParent(),
                 known);
     }
 
@@ -282,12 +287,13 @@ public final class Reconciler {
                 // Files that were moved out of the directory are skipped, because the scan has already reported
                 // them as changed.
                 List<Inode> gone = new ArrayList<>();
-                trees.index().below(file, one -> {
-                    if (trees.disk().item(one.inode()) == null) {
-                        gone.add(one.inode());
+                for (Cursor<IndexRecord> children = trees.index().children(file);
+                        below + gone.size() < BELOW_MAX && children.hasNext(); ) {
+                    Inode child = children.next().inode();
+                    if (trees.disk().item(child) == null) {
+                        gone.add(child);
                     }
-                    return below + gone.size() < BELOW_MAX;
-                });
+                }
                 below += gone.size();
                 if (due.contains(file)) {
                     due.addAll(gone);

@@ -30,6 +30,7 @@ import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.inbound.BacklogWindow;
 import dev.lockstep.replication.replica.inbound.CommitIntake;
+import dev.lockstep.replication.replica.inbound.DeletedTrees;
 import dev.lockstep.replication.replica.inbound.Fetches;
 import dev.lockstep.replication.replica.inbound.LocalEdits;
 import dev.lockstep.replication.replica.inbound.NeededContents;
@@ -177,7 +178,7 @@ public final class FolderReplica implements AutoCloseable {
             CommitIntake intake) {}
 
     /// The parts of the control loop that write committed changes to the folder.
-    private record Placing(Steps steps, PlacementProblems problems) {}
+    private record Placing(Steps steps, DeletedTrees deleted, PlacementProblems problems) {}
 
     public FolderReplica(
             FolderStores stores, ClusterLink cluster, Scheduling scheduling, Watching watching, Thresholds thresholds) {
@@ -246,8 +247,9 @@ public final class FolderReplica implements AutoCloseable {
                 // halted.
                 upkeep.recovery(),
                 upkeep.rescans(),
-                // The next two parts can request a reconciliation plan, so they run before Planning.
+                // The next three parts can request a reconciliation plan, so they run before Planning.
                 proposing.older(),
+                placing.deleted(),
                 gate,
                 // Planning writes committed changes to the folder, and queues local changes to be proposed.
                 new Planning(trees, proposing.intake(), upkeep.recovery(), proposals, gate, placing.steps(), clock),
@@ -278,7 +280,7 @@ public final class FolderReplica implements AutoCloseable {
         StampProof proof = new StampProof(clockTickNanos(stores.staged()), scheduling.wallClock());
         FolderScanner scanner = new FolderScanner(disk, small, proof);
         CloseOrder closed = new CloseOrder(disk, clock, new EventDrains(hints, watching.drain(), loop));
-        LargeReads largeReads = new LargeReads(scanner, background, clock, this::chunking);
+        LargeReads largeReads = new LargeReads(scanner, background, clock, this::whileReading);
         Scans.Events events = new Scans.Events(hints, this::afterEvents, watching.listed(), times.read::ended);
         return new Detection(
                 hints,
@@ -382,6 +384,7 @@ public final class FolderReplica implements AutoCloseable {
         StepOutcomes outcomes = new StepOutcomes(trees, scans, stores.contents(), times, retries, needed);
         return new Placing(
                 new Steps(trees, materializer, order, retries, needed, outcomes, shortcuts),
+                new DeletedTrees(trees, materializer.removedTrees(), scans, upkeep.recovery()::isDone),
                 new PlacementProblems(
                         trees,
                         retries,
@@ -397,12 +400,19 @@ public final class FolderReplica implements AutoCloseable {
         }
     }
 
-    private EditedBytes chunking(long sizeBytes) {
+    /// Remembers the fingerprint of a large file, and the chunks of one that has been rewritten.
+    private EditedBytes whileReading(long sizeBytes, boolean isRewritten) {
         return stores.contents()
-                .knownChunks()
+                .files()
+                .fingerprints()
                 .begin(sizeBytes)
-                .map(chunks -> new EditedBytes(chunks::take, chunks::end))
-                .orElse(EditedBytes.UNUSED);
+                .map(print -> new EditedBytes(print::update, print::remember))
+                .orElse(EditedBytes.UNUSED)
+                .and(stores.contents()
+                        .knownChunks()
+                        .begin(isRewritten ? sizeBytes : 0)
+                        .map(chunks -> new EditedBytes(chunks::take, chunks::end))
+                        .orElse(EditedBytes.UNUSED));
     }
 
     private void compare(RelativePath path) {

@@ -184,7 +184,9 @@ final class LocalBarriers implements TurnTaker {
         if (!backlog.isComplete() || handledIndex < one.logIndex) {
             return false;
         }
-        if (one.left == null && backlog.incoming().deferred().placedIndex() < one.logIndex) {
+        if (one.left == null
+                && (backlog.incoming().deferred().placedIndex() < one.logIndex
+                        || backlog.deleted().hasUnlisted())) {
             // Some pending entries did not fit into memory. Their paths are unknown here, so any of them may
             // be in the subtree.
             return false;

@@ -1,7 +1,10 @@
 package dev.lockstep.replication.replica;
 
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.reconcile.Reconciler;
+import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.TurnTaker;
@@ -34,6 +37,9 @@ final class Planning implements TurnTaker {
     /// loop's task queue.
     private boolean isHeldUp;
 
+    /// Whether the last plan has only matched new files with the files that they have replaced.
+    private boolean hasMatchedFiles;
+
     Planning(
             FolderTrees trees,
             CommitIntake intake,
@@ -60,6 +66,11 @@ final class Planning implements TurnTaker {
         backlog.requestPlanIf((backlog.hasMissed() && !proposals.isFull()) || backlog.restNanos() == 0);
         isHeldUp =
                 backlog.isPlanDue() && begunNanos - nextNanos >= 0 && !(prepareRepair(begunNanos) && plan(begunNanos));
+        if (hasMatchedFiles) {
+            // Propose the edits at once. The next scan may find more replaced files, which would postpone them again.
+            isHeldUp = !(prepareRepair(begunNanos) && plan(clock.getAsLong()));
+            hasMatchedFiles = false;
+        }
     }
 
     @Override
@@ -102,6 +113,10 @@ final class Planning implements TurnTaker {
         // slow to compute, the next plan will be slow too.
         nextNanos = 2 * clock.getAsLong() - begunNanos;
         backlog.planned(plan.left());
+        hasMatchedFiles = !plan.steps().isEmpty()
+                && plan.steps().getFirst() instanceof Step.Rebase(IndexRecord record, Inode instead)
+                && !instead.equals(record.inode())
+                && !record.content().isDirectory();
         run(plan);
         if (!observation.areRenamesKnown() && gate.wastedNanos() > 0) {
             // Leave most of the time to the directory walk that the changes are waiting for.
@@ -113,7 +128,7 @@ final class Planning implements TurnTaker {
     }
 
     private Reconciler.Plan plan(Catalog.View view) {
-        backlog.prepare(!proposals.isFull());
+        backlog.prepare(!proposals.isFull(), steps.isBehind() || steps.isAwaitingDownloads());
         ProposalGate.Preselection selected = gate.select();
         Reconciler.Folder here = new Reconciler.Folder(
                 trees.index(),
@@ -132,8 +147,10 @@ final class Planning implements TurnTaker {
         gate.propose(plan, isFollowed);
         backlog.requestPlanIf(isFollowed || (plan.isAwaiting() && steps.done() > doneBefore));
         steps.endPlan();
-        if (!steps.isBehind()) {
+        if (steps.isAwaitingDownloads()) {
             intake.admitAll();
+        } else if (!steps.isBehind() || backlog.queue().size() > 0) {
+            intake.admitMore();
         }
     }
 }

@@ -9,6 +9,7 @@ import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.order.BulkWork;
 import dev.lockstep.replication.order.Completion;
 import dev.lockstep.replication.order.OrderRules;
 import dev.lockstep.replication.reconcile.Item;
@@ -135,6 +136,7 @@ public final class CloseOrder {
     /// Queues a file for scanning. Call this when an event reports that the file was closed, or was linked or
     /// renamed to this path.
     void closed(RelativePath path, long sequence, Cause cause) {
+        queue.bulk().count(path, clock.getAsLong());
         if (queue.size() == 0
                 && closed.isEmpty()
                 && names.isEmpty()
@@ -293,6 +295,7 @@ public final class CloseOrder {
     /// index.
     void listed(Walk.Visit visit, Completion closing) {
         if (!covers(visit.path(), visit.sequence(), visit.cause())) {
+            queue.bulk().count(visit.path(), clock.getAsLong());
             listedTimeNanos = Math.max(listedTimeNanos, closing.timeNanos());
             Completion position = closing.foundBy(visit.sequence());
             queue.put(new Queued(
@@ -498,14 +501,22 @@ public final class CloseOrder {
     }
 
     /// Returns queued files that may be scanned ahead of their turn, because they are not part of a bulk copy.
-    /// @param isMemoryScarce whether to skip a directory that has many siblings with queued files, as in a
-    ///     tree with a directory for each file
+    /// A save inside the tree of a running copy looks like a part of it, so a few overdue files are returned
+    /// otherwise.
+    ///
+    /// @param isMemoryScarce whether to skip a directory that has many siblings with queued files, as in a tree
+    ///     with a directory for each file
     List<Queued> besideBulkCopy(int limit, boolean isMemoryScarce) {
-        Predicate<RelativePath> isQuiet = path -> !(isMemoryScarce && isInBusyTree(path))
-                && names.orderedAbove(path).map(queue::filesBelow).orElse(0) < UnscannedFiles.BULK_FILES_MIN;
-        return queue.outsideBulkCopy(limit, isQuiet).stream()
-                .filter(this::mayCompare)
-                .toList();
+        Predicate<Queued> isFree =
+                file -> names.orderedAbove(file.path()).map(queue::filesBelow).orElse(0) < BulkWork.CHANGES_MIN
+                        && !(isMemoryScarce && isInBusyTree(file.path()));
+        List<Queued> files = queue.outsideBulkCopy(limit, file -> !queue.isBulk(file) && isFree.test(file));
+        long dueNanos = clock.getAsLong() - OrderRules.OVERTAKE_AFTER_NANOS;
+        return (files.isEmpty()
+                        ? queue.outsideBulkCopy(
+                                limit / 4, file -> dueNanos - file.sinceNanos() >= 0 && isFree.test(file))
+                        : files)
+                .stream().filter(this::mayCompare).toList();
     }
 
     private boolean isInBusyTree(RelativePath path) {
@@ -551,7 +562,7 @@ public final class CloseOrder {
         }
         ClosedFile file = follow(next.path(), next.first(), next.closing(), next.sinceNanos());
         file.isNamed = next.form() == Queued.Form.NAMED_FILE;
-        file.isBesideBulkCopy = isAhead;
+        file.isReadAhead = isAhead;
         file.queuedNanos = next.cause() == Cause.WRITTEN ? clock.getAsLong() : next.sinceNanos();
     }
 

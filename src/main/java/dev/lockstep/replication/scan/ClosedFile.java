@@ -44,7 +44,7 @@ public final class ClosedFile {
     boolean isRepeated;
 
     boolean isNew;
-    boolean isBesideBulkCopy;
+    boolean isReadAhead;
 
     /// Whether an event has reported that the file was deleted or renamed.
     boolean hasLeft;
@@ -133,7 +133,7 @@ public final class ClosedFile {
 
     /// Returns whether the file was scanned ahead of the queue order, because few files were waiting in its
     /// directory.
-    public boolean isBesideBulkCopy() {
-        return isBesideBulkCopy;
+    public boolean isReadAhead() {
+        return isReadAhead;
     }
 }

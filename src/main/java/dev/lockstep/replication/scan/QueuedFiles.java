@@ -154,16 +154,14 @@ final class QueuedFiles {
     /// directories. An example is a document that is saved while a tree is copied elsewhere. Directories closer
     /// to the root come first.
     ///
-    /// @param isQuiet is asked about one file of each directory, and may exclude that directory
-    List<Queued> outsideBulkCopy(int limit, Predicate<RelativePath> isQuiet) {
+    /// @param isQuiet is asked about the latest file of each directory, and may exclude that directory
+    List<Queued> outsideBulkCopy(int limit, Predicate<Queued> isQuiet) {
         List<Queued> found = new ArrayList<>();
         Deque<Branch> open = new ArrayDeque<>();
         Optional.ofNullable(branches.get(RelativePath.ROOT)).ifPresent(open::add);
         for (int searched = 0; !open.isEmpty() && found.size() < limit && searched < SEARCHED_MAX; searched++) {
             Branch branch = open.removeFirst();
-            if (!branch.own.isEmpty()
-                    && branch.own.size() <= FEW
-                    && isQuiet.test(branch.own.first().path())) {
+            if (!branch.own.isEmpty() && branch.own.size() <= FEW && isQuiet.test(branch.own.last())) {
                 found.addAll(branch.own);
             }
             branch.children.forEach(branch.files <= FEW ? open::addFirst : open::addLast);

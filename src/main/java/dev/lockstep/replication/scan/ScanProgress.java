@@ -1,5 +1,6 @@
 package dev.lockstep.replication.scan;
 
+import dev.lockstep.replication.order.BulkWork;
 import dev.lockstep.replication.order.OrderRules;
 import java.util.OptionalLong;
 
@@ -26,7 +27,9 @@ final class ScanProgress {
         findingUntilNanos = isWalking ? findingUntilNanos : OptionalLong.empty();
         walkingSinceNanos = since(walkingSinceNanos, isWalking && walk.isAfterEvent(), nowNanos);
         boolean isWalkLong = hasLasted(walkingSinceNanos, nowNanos);
-        busySinceNanos = since(busySinceNanos, files >= UnscannedFiles.BULK_FILES_MIN, nowNanos);
+        // A bulk copy remains one until nearly all of its files are committed.
+        busySinceNanos =
+                since(busySinceNanos, files >= BulkWork.CHANGES_MIN / (busySinceNanos.isPresent() ? 8 : 1), nowNanos);
         return new UnscannedFiles.Progress(
                 findingUntilNanos.isPresent(),
                 findingUntilNanos.isPresent() && findingUntilNanos.getAsLong() - nowNanos > 0,

@@ -3,6 +3,7 @@ package dev.lockstep.replication.scan;
 import dev.lockstep.base.failpoint.Invariant;
 import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.replication.order.BulkWork;
 import dev.lockstep.replication.order.Completion;
 import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
 import dev.lockstep.replication.scan.observed.HeapBounds;
@@ -27,6 +28,7 @@ final class ScanQueue {
     private final int heapBytesMax;
     private final int loadedMax;
     private final QueuedFiles heap = new QueuedFiles();
+    private final BulkWork bulk = new BulkWork(BulkWork.CHANGES_MIN);
     private SpilledFiles spilled;
     private SpilledFiles blocked;
 
@@ -226,8 +228,16 @@ final class ScanQueue {
     }
 
     /// See [QueuedFiles#outsideBulkCopy].
-    List<Queued> outsideBulkCopy(int limit, Predicate<RelativePath> isQuiet) {
+    List<Queued> outsideBulkCopy(int limit, Predicate<Queued> isQuiet) {
         return heap.outsideBulkCopy(
-                limit, path -> isQuiet.test(path) && spilled.filesIn(path.parent()) <= QueuedFiles.FEW);
+                limit, file -> isQuiet.test(file) && spilled.filesIn(file.path().parent()) <= QueuedFiles.FEW);
+    }
+
+    BulkWork bulk() {
+        return bulk;
+    }
+
+    boolean isBulk(Queued file) {
+        return bulk.contains(file.path(), file.sinceNanos());
     }
 }

@@ -6,6 +6,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.order.BulkWork;
 import dev.lockstep.replication.order.OrderedDirectories;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.DirtyPaths.Use;
@@ -19,7 +20,6 @@ import dev.lockstep.replication.scan.compare.LargeReads;
 import dev.lockstep.replication.scan.compare.ScanResult;
 import dev.lockstep.replication.scan.compare.SmallContents;
 import dev.lockstep.replication.scan.observed.FolderRules;
-import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
 import dev.lockstep.replication.scan.observed.Problems;
 import dev.lockstep.replication.scan.observed.Subtree;
@@ -75,7 +75,6 @@ public final class Scans {
     private static final Logger log = LoggerFactory.getLogger(Scans.class);
 
     private final FolderScanner scanner;
-    private final Observation observation;
 
     private final ObservedFolder folder;
 
@@ -87,6 +86,7 @@ public final class Scans {
 
     private final CloseOrder order;
     private final DirtyPaths dirty;
+    private final AttributeQueue attributes;
     /// The files that programs have started to write to since the last call of [#step].
     private final Set<RelativePath> begun = new HashSet<>();
 
@@ -102,6 +102,10 @@ public final class Scans {
 
     private long lastSequence;
     private long aheadNanos;
+
+    /// Whether [#compareWithRecord] was called since the last turn. Such calls share the check of their
+    /// directories.
+    private boolean isAnsweringRequests;
 
     /// Backpressure: how much more work the stages after the scan can accept.
     public enum Capacity {
@@ -135,8 +139,8 @@ public final class Scans {
             LongSupplier clock) {
 
         this.scanner = scanner;
-        this.observation = folder.observation();
-        this.replacements = new Replacements(observation);
+        this.attributes = new AttributeQueue(folder.observation().bounds());
+        this.replacements = new Replacements(folder.observation());
         this.growing = new GrowingFiles(folder);
 
         this.folder = folder;
@@ -177,7 +181,9 @@ public final class Scans {
                 boolean _ = walk.takeMade(from);
                 order.movedTo(from, to, ++lastSequence);
                 dirty.now(from, lastSequence, clock.getAsLong(), Use.CLOSED);
-                renames.toRepeat(from, to).ifPresentOrElse(looks -> followDirectory(to, looks), () -> movedTo(to));
+                renames.toRepeat(from, to)
+                        .filter(_ -> attributes.oldestSequence(new Subtree(from)) == Long.MAX_VALUE)
+                        .ifPresentOrElse(looks -> followDirectory(to, looks), () -> movedTo(to));
                 demandWritesBefore(from);
                 demandWritesBefore(to);
             }
@@ -281,7 +287,13 @@ public final class Scans {
                 demandWritesBefore(path);
             }
             case ATTRIBUTES -> {
-                now(path, Use.NONE);
+                if (dirty.size() >= folder.observation().bounds().sliceMax()
+                        && !isPending(path)
+                        && !order.isOrdered(path)) {
+                    attributes.add(path, ++lastSequence);
+                } else {
+                    now(path, Use.NONE);
+                }
                 order.attributesChanged(path, lastSequence);
             }
         }
@@ -395,7 +407,13 @@ public final class Scans {
     /// @return whether the scan made progress, so that reconciling again may find more work
     public boolean step(Capacity capacity) {
         scanner.begin();
-        takeHints();
+
+        isAnsweringRequests = false;
+        // The event of a save may be behind those of bulk work, so events are taken before anything is read.
+        long untilNanos = clock.getAsLong() + 2 * BULK_STEP_NANOS_MAX;
+        while (takeHints() && clock.getAsLong() - untilNanos < 0) {
+            begun.removeIf(path -> !dirty.mayBeOpen(path));
+        }
         begun.stream()
                 .filter(path -> dirty.mayBeOpen(path) && !memory.isAbove(Watermark.FULL))
                 .forEach(path -> isUnfinished(path, Use.OPEN));
@@ -417,8 +435,8 @@ public final class Scans {
                 && missing.areEventsHandled()
                 && !walk.isUnderWay()
                 && dirty.untilDue(clock.getAsLong()) > 0;
-        isAny |= observation.setKnown(
-                areRenamesKnown, areRenamesKnown && order.queue().size() == 0);
+        isAny |= folder.observation()
+                .setKnown(areRenamesKnown, areRenamesKnown && order.queue().size() == 0);
         return confirmOrder() || isAny;
     }
 
@@ -444,7 +462,8 @@ public final class Scans {
         return capacity != Capacity.NONE && order.queue().size() > 0 && !memory.isAbove(Watermark.HIGH);
     }
 
-    private void takeHints() {
+    /// Takes a batch of hints, and returns whether more may be waiting.
+    private boolean takeHints() {
         List<Hint> hints = canTakeHints() ? events.hints().take(HINTS_AT_ONCE) : List.of();
         for (int i = 0; i < hints.size(); i++) {
             // If a write follows the creation directly, the file is not a new hard link. Skipping the creation
@@ -457,6 +476,7 @@ public final class Scans {
                 take(hints.get(i));
             }
         }
+        return hints.size() == HINTS_AT_ONCE;
     }
 
     private boolean canTakeHints() {
@@ -473,7 +493,8 @@ public final class Scans {
 
     private boolean compareDue() {
         long nowNanos = clock.getAsLong();
-        List<DirtyPaths.DirtyPath> due = dirty.take(nowNanos, AT_ONCE);
+        int changed = attributes.takeSlice((path, sequence) -> dirty.now(path, sequence, nowNanos, Use.NONE));
+        List<DirtyPaths.DirtyPath> due = dirty.take(nowNanos, AT_ONCE + changed);
         for (DirtyPaths.DirtyPath one : due) {
             boolean isWritten = one.use().isWritten();
             if (!awaited.contains(one.path(), one.sequence())
@@ -503,7 +524,7 @@ public final class Scans {
 
     private boolean walk() {
         long untilNanos = clock.getAsLong()
-                + (isFindingMore() && size() >= UnscannedFiles.BULK_FILES_MIN ? BULK_STEP_NANOS_MAX : STEP_NANOS_MAX);
+                + (isFindingMore() && size() >= BulkWork.CHANGES_MIN ? BULK_STEP_NANOS_MAX : STEP_NANOS_MAX);
         int compared = 0;
         int visits = 0;
         while (compared < AT_ONCE && visits < VISITS_AT_ONCE && walk.hasNext() && clock.getAsLong() - untilNanos < 0) {
@@ -670,7 +691,7 @@ public final class Scans {
         boolean mayGrow = order.writes().demandFor(path) == Demand.NAME_CHANGE
                 || (order.writes().paths().contains(path)
                         && order.isOrdered(path)
-                        && observation.recordedAt(path) != null);
+                        && folder.observation().recordedAt(path) != null);
         ScanResult result = scanner.compare(path, cause, mayGrow);
         if (!(result instanceof ScanResult.Unsettled
                 || (result instanceof ScanResult.Grown grown && grown.isBehind()))) {
@@ -710,7 +731,10 @@ public final class Scans {
     ///
     /// @return true if the path has neither an unproposed change nor a pending proposal
     public boolean compareWithRecord(RelativePath path) {
-        scanner.begin();
+        if (!isAnsweringRequests) {
+            scanner.begin();
+            isAnsweringRequests = true;
+        }
         ScanQueue.Queued file = order.queue().get(path);
         if (file == null) {
             compare(path, lastSequence, Cause.EVENT);
@@ -736,7 +760,7 @@ public final class Scans {
                 || order.isAnyHurried()
                 || order.isDrainDue()
                 || (events.hints().size() > 0 && canTakeHints())
-                || (isScanning && walk.hasNext())
+                || (isScanning && (walk.hasNext() || attributes.size() > 0))
                 || (isScanning
                         && !memory.isAbove(readingMark())
                         && !order.next(1, capacity == Capacity.CROWDED).isEmpty())) {
@@ -794,7 +818,9 @@ public final class Scans {
     /// there is none.
     public long oldestSequence(Subtree subtree) {
         // While all changes are halted, a barrier reports the halt instead of waiting for them.
-        long queued = order.queue().oldestSequence(subtree, !folder.guard().isHaltedForAge());
+        long queued = Math.min(
+                attributes.oldestSequence(subtree),
+                order.queue().oldestSequence(subtree, !folder.guard().isHaltedForAge()));
         return Math.min(
                 Math.min(queued, largeReads.oldestSequence(subtree)),
                 Math.min(dirty.oldestSequence(subtree), walk.oldestSequence(subtree)));
@@ -802,6 +828,7 @@ public final class Scans {
 
     public int size() {
         return dirty.size()
+                + attributes.size()
                 + order.queue().size()
                 + order.queue().blockedSize()
                 + largeReads.paths().size();

@@ -1,8 +1,10 @@
 package dev.lockstep.replication.scan;
 
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.replication.order.BulkWork;
 import dev.lockstep.replication.order.Completion;
 import dev.lockstep.replication.order.OrderRules;
+import dev.lockstep.replication.order.PendingChange.Pace;
 import dev.lockstep.replication.scan.observed.Subtree;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// Determines whether a change has to wait for files that were completed earlier but have not been scanned yet.
 /// An instance caches its answers, so the instance is valid only until the next path is scanned.
 public final class UnscannedFiles {
-    /// The number of waiting files that counts as a bulk copy.
-    static final int BULK_FILES_MIN = 1024;
 
     private final ScanQueue queue;
     private final Walk walk;
@@ -42,10 +42,14 @@ public final class UnscannedFiles {
         this.nowNanos = nowNanos;
     }
 
-    /// Returns whether a bulk copy is in progress, which means that many files have been waiting for a long time.
-    /// Later changes may then be proposed ahead of those files.
-    public boolean isBulkCopy() {
-        return progress.isBulkCopy();
+    /// Returns whether the file is part of a bulk copy, or was saved beside one that has been waiting for a long
+    /// time.
+    public Pace paceOf(ClosedFile file) {
+        if (queue.bulk().contains(file.path(), file.sinceNanos())
+                || (file.closing().isListed() && progress.isWalkLong() && !file.isReadAhead())) {
+            return Pace.IN_BULK_COPY;
+        }
+        return progress.isBulkCopy() ? Pace.BESIDE_BULK_COPY : Pace.USUAL;
     }
 
     /// Returns whether the directory or a subdirectory has an unscanned file that may have been completed before
@@ -63,7 +67,7 @@ public final class UnscannedFiles {
     /// [#isAnyBefore], this method ignores the files of a running bulk copy.
     public boolean isAnyBesideBulkCopyBefore(Completion change, long horizon) {
         if (firstBesideBulkCopy == null) {
-            firstBesideBulkCopy = queue.outsideBulkCopy(BULK_FILES_MIN, _ -> true).stream()
+            firstBesideBulkCopy = queue.outsideBulkCopy(BulkWork.CHANGES_MIN, one -> !queue.isBulk(one)).stream()
                     .filter(one -> !one.closing().isListed() || !progress.isWalkLong())
                     .filter(one -> nowNanos - one.sinceNanos() < OrderRules.OVERTAKE_AFTER_NANOS)
                     .map(ScanQueue.Queued::closing)

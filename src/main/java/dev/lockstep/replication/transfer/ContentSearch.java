@@ -1,5 +1,6 @@
 package dev.lockstep.replication.transfer;
 
+import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.NodeId;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -19,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the content of a file on any node of the cluster. The methods block, so call them on virtual threads.
@@ -252,5 +255,20 @@ public final class ContentSearch {
             }
         }
         return false;
+    }
+
+    /// Copies a group of small contents into this node's history, with one request and one round of syncs.
+    ///
+    /// @param group see [PeerContents#takeGroup]
+    /// @return the contents that the history now holds durably
+    public Set<Digest> copyAllToHistory(List<Content.File> group, List<NodeId> holders) {
+        Map<Digest, Bytes> found = transfer.downloads().pullTogether(group, holders);
+        found.keySet().retainAll(group.stream().map(Content.File::digest).collect(Collectors.toSet()));
+        try {
+            store.keepHistoryDurably(found.values());
+            return found.keySet();
+        } catch (IOException failed) {
+            return Set.of();
+        }
     }
 }

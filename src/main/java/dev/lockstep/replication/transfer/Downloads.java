@@ -86,7 +86,7 @@ final class Downloads {
         return CompletableFuture.supplyAsync(() -> pullTogether(contents, holders), workers);
     }
 
-    private Map<Digest, Bytes> pullTogether(List<Content.File> contents, List<NodeId> holders) {
+    Map<Digest, Bytes> pullTogether(List<Content.File> contents, List<NodeId> holders) {
         Map<Digest, Bytes> found = new HashMap<>();
         for (NodeId source : sources.ranked(holders)) {
             List<Content.File> lacking = contents.stream()

@@ -4,6 +4,8 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.RelativePath;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +15,22 @@ import java.util.concurrent.CompletableFuture;
 public interface PeerContents {
     int TOGETHER_MAX = 256;
     int TOGETHER_BYTES_MAX = 1 << 20;
+
+    /// The largest content that is worth fetching together with others.
+    int TOGETHER_EACH_BYTES_MAX = TOGETHER_BYTES_MAX / 2;
+
+    /// Removes as many contents from the head of a queue as one call of [#fetchTogether] may ask for.
+    static List<Content.File> takeGroup(Deque<Content.File> queue) {
+        List<Content.File> group = new ArrayList<>();
+        for (long bytes = 0;
+                !queue.isEmpty()
+                        && group.size() < TOGETHER_MAX
+                        && bytes + queue.getFirst().sizeBytes() <= TOGETHER_BYTES_MAX; ) {
+            bytes += queue.getFirst().sizeBytes();
+            group.add(queue.removeFirst());
+        }
+        return group;
+    }
 
     /// Stores a file content from this node durably on a majority of the voters.
     ///

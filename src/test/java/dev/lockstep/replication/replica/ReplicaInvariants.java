@@ -12,6 +12,7 @@ import dev.lockstep.replication.replica.core.OutgoingChanges;
 import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.inbound.BacklogWindow;
+import dev.lockstep.replication.replica.inbound.DeletedTrees;
 import dev.lockstep.replication.replica.inbound.Steps;
 import dev.lockstep.replication.replica.outbound.OpenProposals;
 import dev.lockstep.replication.replica.outbound.ProposalGate;
@@ -119,6 +120,10 @@ public final class ReplicaInvariants {
             boolean isWoken = switch (state) {
                 case RemoteChange.Suspended.DOWNLOADING -> part(Steps.class).isFetching();
                 case RemoteChange.Suspended.AWAITING_DIRECTORY -> backlog.restNanos() != TurnTaker.NEVER;
+                case RemoteChange.Suspended.REMOVING -> hasTimer(DeletedTrees.class);
+                case RemoteChange.Suspended.QUEUED ->
+                    (backlog.isPlanDue() || part(Steps.class).isFetching())
+                            && backlog.queue().size() > 0;
                 case RemoteChange.Ready _, RemoteChange.Held _ -> isPlanExpected() || scans.size() > 0;
                 case DeferredEntries.Deferred _ -> false;
             };
@@ -134,6 +139,7 @@ public final class ReplicaInvariants {
                 || backlog.restNanos() != TurnTaker.NEVER
                 || hasTimer(ProposalGate.class)
                 || hasTimer(Steps.class)
+                || hasTimer(DeletedTrees.class)
                 || hasTimer(BacklogWindow.class)
                 || part(Steps.class).isFetching()
                 || part(OpenProposals.class).pending() > 0;

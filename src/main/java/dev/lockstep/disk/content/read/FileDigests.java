@@ -15,6 +15,10 @@ public final class FileDigests {
     /// Returns the digest of the first `sizeBytes` bytes of a file.
     public static Digest of(FileHandle file, long sizeBytes) throws IOException {
         MessageDigest digester = Digest.digester();
+        return of(file, sizeBytes, new Fingerprints.Hashing(digester::update, () -> Digest.finish(digester)));
+    }
+
+    public static Digest of(FileHandle file, long sizeBytes, Fingerprints.Hashing hashing) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(sizeBytes, 1, BUFFER_BYTES));
         long at = 0;
         while (at < sizeBytes) {
@@ -22,9 +26,9 @@ public final class FileDigests {
             if (got < 0) {
                 break;
             }
-            digester.update(buffer.flip());
+            hashing.update().accept(buffer.flip());
             at += got;
         }
-        return Digest.finish(digester);
+        return hashing.finish().get();
     }
 }

@@ -44,6 +44,7 @@ public final class Backlog {
     private final OutgoingChanges outgoing;
     private final IncomingChanges incoming;
     private final DeletedEntries deleted;
+    private final PlacingQueue queue;
     private final List<Runnable> whenComplete = new ArrayList<>();
     /// Caches the catalog entries that commits have changed since the last reconciliation plan. Each value is the
     /// entry as of the log index [#handledIndex], or empty if the entry was deleted.
@@ -51,6 +52,10 @@ public final class Backlog {
     /// The number of comparisons between folder index and catalog that are in progress or expected. One
     /// comparison is expected when the node starts.
     private int comparisons = 1;
+
+    /// The directories that were loaded ahead of their turn. Each gets one such attempt for each filling of the
+    /// window.
+    private final Set<EntryId> loadedDirectories = new HashSet<>();
 
     private boolean isComparisonDue;
     private boolean isPlanDue;
@@ -64,7 +69,8 @@ public final class Backlog {
         this.windowMax = observation.bounds().filesMax();
         this.outgoing = outgoing;
         this.incoming = new IncomingChanges(observation.bounds());
-        this.deleted = new DeletedEntries(incoming);
+        this.deleted = new DeletedEntries(incoming, index, observation.bounds());
+        this.queue = new PlacingQueue(incoming, observation.bounds());
         this.clock = clock;
     }
 
@@ -74,6 +80,14 @@ public final class Backlog {
 
     public IncomingChanges incoming() {
         return incoming;
+    }
+
+    public PlacingQueue queue() {
+        return queue;
+    }
+
+    public DeletedEntries deleted() {
+        return deleted;
     }
 
     /// Returns the maximum number of entries that one reconciliation plan should cover.
@@ -90,6 +104,26 @@ public final class Backlog {
             deleted.take(commit, clock.getAsLong());
         }
         isPlanDue = true;
+    }
+
+    /// Queues the bulk work of a commit. Call this after [#settle], so that only files that have to be written
+    /// are left.
+    public void schedule(Applied commit, AgreedPaths paths) {
+        queue.take(commit, paths, clock.getAsLong());
+    }
+
+    /// Removes a file from the backlog if a step has brought it up to date, so that no plan has to confirm that.
+    ///
+    /// @param before the file that had the entry before the step
+    public void settle(Inode before, Entry entry) {
+        IndexRecord record = index.main(entry.id());
+        if (record != null
+                && !observation.isDiffering(before)
+                && index.of(entry.id()).size() == 1
+                && UpToDate.isOnDisk(record, entry, index, observation, outgoing)) {
+            outgoing.finished(before);
+            incoming.finished(entry.id());
+        }
     }
 
     /// Removes files from the backlog after this node's own proposal was committed. A file is removed if the
@@ -150,7 +184,14 @@ public final class Backlog {
         for (int i = 0; i < windowMax / 8 && children.hasNext(); i++) {
             each.accept(children.next());
         }
-        if (children.hasNext() && !isComparisonDue) {
+        if (children.hasNext()) {
+            requestComparison();
+        }
+    }
+
+    /// Has the whole folder index compared with the catalog.
+    public void requestComparison() {
+        if (!isComparisonDue) {
             isComparisonDue = true;
             expectComparison();
         }
@@ -209,13 +250,26 @@ public final class Backlog {
 
     /// Makes the next plan include an entry, if it is deferred.
     public void load(EntryId id) {
+        queue.release(id);
         isPlanDue |= incoming.load(id);
+    }
+
+    /// Makes the next plan include a deferred directory, unless it is known to be blocked.
+    public void loadDirectory(EntryId id) {
+        DeferredEntries.Deferred directory = incoming.deferred().get(id);
+        if (directory != null
+                && directory.refusal().isEmpty()
+                && directory.ordered().isEmpty()
+                && loadedDirectories.add(id)) {
+            load(id);
+        }
     }
 
     /// Makes the next plan include up to `limit` more deferred entries.
     ///
     /// @param isNewPass whether to start again at the earliest deferred entry
     public void load(int limit, boolean isNewPass) {
+        loadedDirectories.clear();
         if (isNewPass) {
             incoming.deferred().beginPass();
         }
@@ -258,12 +312,20 @@ public final class Backlog {
     /// are postponed until the scan has ended, because their deletion cannot be proposed earlier.
     ///
     /// @param hasCapacity whether more deletions may be proposed
-    public void prepare(boolean hasCapacity) {
+    /// @param isBehind whether enough files are waiting to be written or downloaded
+    public void prepare(boolean hasCapacity, boolean isBehind) {
+        if (!isComplete()) {
+            var _ = queue.releaseIf(_ -> true);
+        } else if (!isBehind) {
+            queue.releaseSlice();
+        }
         postponeMissing();
         if (hasCapacity && hasMissed()) {
-            outgoing.resumeMissing(Math.max(1, windowMax / 4));
+            outgoing.resumeMissing(Math.max(1, windowMax / 8));
         }
-        deleted.release(clock.getAsLong(), this::directoryOf);
+        if (deleted.release(clock.getAsLong())) {
+            requestComparison();
+        }
     }
 
     /// Returns the input of the next reconciliation plan.
@@ -298,15 +360,6 @@ public final class Backlog {
         }
     }
 
-    /// Returns the parent directory of a file. If the entry is a directory, returns the entry itself.
-    private EntryId directoryOf(EntryId entry) {
-        IndexRecord record = index.main(entry);
-        IndexRecord directory = record == null || record.content().isDirectory()
-                ? record
-                : index.record(record.diskName().directory());
-        return directory == null ? entry : directory.id();
-    }
-
     public void requestPlan() {
         isPlanDue = true;
     }
@@ -328,9 +381,11 @@ public final class Backlog {
     /// (`left`), and the entries that the plan has skipped.
     public void planned(DirtySet left) {
         plans++;
-        isPlanDue = false;
+        left.entries().forEach(queue::release);
         outgoing.compared(left.files());
         incoming.compared(left.entries());
+        queue.planned();
+        isPlanDue = false;
     }
 
     // --- progress ---
@@ -370,18 +425,19 @@ public final class Backlog {
 
     /// Returns the log index up to which every commit is in the folder.
     public long placedIndex() {
-        long lowest = isComplete() ? Math.min(handledIndex, incoming.deferred().placedIndex()) : 0;
-        for (EntryId id : incoming.window()) {
-            lowest = Math.min(lowest, incoming.indexBefore(id));
-        }
-        return lowest;
+        return isComplete()
+                ? Math.min(Math.min(handledIndex, incoming.deferred().placedIndex()), incoming.lowestIndexBefore())
+                : 0;
     }
 
     /// Returns the subset of `entries` whose revision at `logIndex` is not in the folder yet.
     public Set<EntryId> lacking(Set<EntryId> entries, long logIndex) {
         Set<EntryId> left = new HashSet<>(entries);
         if (handledIndex >= logIndex && isComplete()) {
-            left.removeIf(id -> !incoming.contains(id));
+            left.removeIf(id -> !incoming.contains(id)
+                    && !(deleted.hasUnlisted()
+                            && index.main(id) != null
+                            && catalog.read(view -> view.entry(id) == null)));
         }
         return left;
     }

@@ -37,6 +37,7 @@ public final class IncomingChanges {
     private final DeferredEntries deferred;
     private final CommitPositions positions = new CommitPositions();
     private int awaitingDirectory;
+    private int deleted;
     /// Whether the backlog has outgrown the window, and still has entries from a full comparison with the catalog.
     private boolean hasOverflowed;
 
@@ -68,6 +69,9 @@ public final class IncomingChanges {
                     deletions,
                     before == null ? null : before.range,
                     isComplete && before == null && !wasDeferred);
+            if (isDeleted(entry.state) && commit.entries().containsKey(id)) {
+                set(entry, READY);
+            }
             entry.since = wasDeferred || entry.since != null ? entry.since : now;
         }
     }
@@ -152,9 +156,14 @@ public final class IncomingChanges {
     }
 
     private void set(Pending entry, RemoteChange state) {
+        deleted += (isDeleted(state) ? 1 : 0) - (isDeleted(entry.state) ? 1 : 0);
         awaitingDirectory -= entry.state == Suspended.AWAITING_DIRECTORY ? 1 : 0;
         awaitingDirectory += state == Suspended.AWAITING_DIRECTORY ? 1 : 0;
         entry.state = state;
+    }
+
+    private static boolean isDeleted(RemoteChange state) {
+        return state == Suspended.AWAITING_DIRECTORY || state == Suspended.REMOVING;
     }
 
     // --- queries ---
@@ -183,6 +192,11 @@ public final class IncomingChanges {
                 .filter(one -> isWanted.test(one.getValue().state))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /// Returns the number of entries that are suspended because they belong to a deleted tree.
+    public int inDeletedTrees() {
+        return deleted;
     }
 
     public int awaitingDirectory() {
@@ -216,6 +230,15 @@ public final class IncomingChanges {
         Since first = since(id);
         // A file without a catalog entry uses the id of the root directory as a placeholder.
         return id.equals(EntryId.ROOT) ? Long.MAX_VALUE : first == null ? 0 : first.logIndex() - 1;
+    }
+
+    /// Returns the lowest [#indexBefore] in the window.
+    long lowestIndexBefore() {
+        long lowest = Long.MAX_VALUE;
+        for (Pending entry : window.tailMap(EntryId.ROOT, false).values()) {
+            lowest = Math.min(lowest, entry.since == null ? 0 : entry.since.logIndex() - 1);
+        }
+        return lowest;
     }
 
     /// Returns the log positions of the entry's pending changes. They are estimated if its commits are unknown.

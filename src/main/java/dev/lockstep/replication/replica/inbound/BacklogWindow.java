@@ -106,6 +106,8 @@ public final class BacklogWindow implements TurnTaker {
             pass = new Pass(Long.MAX_VALUE, nowNanos, OptionalLong.empty());
             checkedNanos = nowNanos;
             progressNanos = nowNanos;
+        } else if (backlog.queue().size() > 0) {
+            checkedNanos = nowNanos;
         } else if (isPlanned || nowNanos - checkedNanos >= CHECK_EVERY_NANOS) {
             checkedNanos = nowNanos;
             if (!backlog.loadIfAllFit() && backlog.isComplete() && isFirstScanDone.getAsBoolean()) {
@@ -128,11 +130,12 @@ public final class BacklogWindow implements TurnTaker {
     }
 
     private int size() {
-        return incoming.window().size() - incoming.awaitingDirectory();
+        return incoming.window().size() - incoming.inDeletedTrees();
     }
 
     private void deferLatest() {
-        if (size() <= entriesMax) {
+        // The margin is for the directories that the entries in the window need.
+        if (size() <= entriesMax + (deferred.isEmpty() ? 0 : entriesMax / 8)) {
             return;
         }
         List<Position> entries = deferrable();
@@ -154,7 +157,10 @@ public final class BacklogWindow implements TurnTaker {
     /// Returns the backlog entries that may be moved from memory to disk, earliest first. An entry with a local
     /// change has to stay in memory, so that the change is still proposed.
     private List<Position> deferrable() {
-        return incoming.inState(state -> state != RemoteChange.Suspended.AWAITING_DIRECTORY).stream()
+        return incoming
+                .inState(state ->
+                        state != RemoteChange.Suspended.AWAITING_DIRECTORY && state != RemoteChange.Suspended.REMOVING)
+                .stream()
                 .filter(id -> !id.equals(EntryId.ROOT))
                 .filter(id ->
                         trees.index().of(id).stream().map(IndexRecord::inode).allMatch(this::isUnchanged))

@@ -14,6 +14,7 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Reconciler;
+import dev.lockstep.replication.replica.core.AgreedPaths;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.RetryKey;
@@ -48,6 +49,7 @@ public final class CommitIntake {
     private final OpenProposals proposals;
     private final StepRetries retries;
     private final Backlog backlog;
+    private final AgreedPaths agreed;
     private final Executor loop;
 
     private final Semaphore memoryPermits = new Semaphore(BYTES_MAX);
@@ -72,6 +74,7 @@ public final class CommitIntake {
         this.proposals = proposals;
         this.retries = retries;
         this.backlog = trees.backlog();
+        this.agreed = trees.agreed();
         this.loop = loop;
     }
 
@@ -95,12 +98,26 @@ public final class CommitIntake {
         memoryPermits.acquire(permits);
     }
 
-    /// Releases the memory permits of the commits received so far, which unblocks [#applied]. Call this after a
-    /// reconciliation plan has run, and also while reconciliation is suspended.
+    /// Releases the memory permits of the commits received so far, which unblocks [#applied]. Call this while
+    /// reconciliation is suspended.
     public void admitAll() {
+        admit(takenBytes);
+    }
+
+    /// Like [#admitAll], after a plan. Keeps as many permits as are needed for the queued files to stay in
+    /// memory.
+    public void admitMore() {
+        long surplus = backlog.queue().inlineBytes() + BYTES_MAX - HeapBudget.INCOMING_CONTENTS.bytes();
+        boolean isFull = backlog.queue().size() > 0
+                && backlog.incoming().deferred().isEmpty()
+                && backlog.incoming().size() > backlog.windowMax() / 4 * 3;
+        admit(isFull ? 0 : Math.clamp(takenBytes - surplus, 0, takenBytes));
+    }
+
+    private void admit(int bytes) {
         loopThread = Thread.currentThread();
-        memoryPermits.release(takenBytes);
-        takenBytes = 0;
+        memoryPermits.release(bytes);
+        takenBytes -= bytes;
     }
 
     public void close() {
@@ -123,6 +140,7 @@ public final class CommitIntake {
         }
         backlog.handled(applied);
         backlog.settle(decided, applied);
+        backlog.schedule(applied, agreed);
     }
 
     /// Keeps files that another node has deleted while a user was moving their directory on this node. Each such

@@ -13,10 +13,10 @@ import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.scan.compare.Background;
 import dev.lockstep.replication.scan.compare.SmallContents;
+import dev.lockstep.replication.transfer.LinkSpeed;
 import dev.lockstep.replication.transfer.PeerContents;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -88,6 +88,11 @@ public final class Fetches {
         return waiting.isEmpty();
     }
 
+    /// Returns the number of contents that wait for a batch.
+    int batched() {
+        return small.size();
+    }
+
     /// Returns whether the download queue is full.
     boolean isFull() {
         return waiting.size() >= WAITING_MAX;
@@ -126,10 +131,38 @@ public final class Fetches {
     /// Queues a file content for download. The request is ignored if the queue [is full][#isFull] and does not
     /// already contain the content.
     void fetch(Content.File content, RelativePath path, RetryKey key) {
-        boolean isSmall = content.sizeBytes() <= SmallContents.EACH_BYTES_MAX;
+        fetch(content, path, key, SmallContents.EACH_BYTES_MAX);
+    }
+
+    /// @param togetherBytesMax up to this size, the content is downloaded in a batch, without a search on this
+    ///     node
+    void fetch(Content.File content, RelativePath path, RetryKey key, int togetherBytesMax) {
+        boolean isSmall = content.sizeBytes() <= togetherBytesMax;
         if (!joinFetch(content, key) && !isFull()) {
             waiting.put(content, new Wanted(path, new HashSet<>(Set.of(key))));
             (isSmall ? small : alone).add(content);
+        }
+    }
+
+    /// Moves the content that was queued last ahead of a long queue.
+    void hurry(Content.File content) {
+        for (Deque<Content.File> queue : List.of(small, alone)) {
+            if (queue.size() > ALONE_MAX && content.equals(queue.getLast())) {
+                queue.addFirst(queue.removeLast());
+            }
+        }
+    }
+
+    /// Over a slow link, only separate downloads are split into parts and can be resumed.
+    boolean arePeersNear() {
+        return peers.fetchingSpeed().equals(LinkSpeed.NEAR);
+    }
+
+    private boolean hasFreeSpace() {
+        try {
+            return contents.fits(HeapBudget.INCOMING_CONTENTS.bytes());
+        } catch (IOException unknown) {
+            return false;
         }
     }
 
@@ -144,15 +177,12 @@ public final class Fetches {
 
     private void request() {
         while (!small.isEmpty() && requestedBytes + arrivedBytes < SMALL_BYTES_MAX) {
-            List<Content.File> group = new ArrayList<>();
-            long bytes = 0;
-            while (!small.isEmpty()
-                    && group.size() < PeerContents.TOGETHER_MAX
-                    && bytes + small.getFirst().sizeBytes() <= PeerContents.TOGETHER_BYTES_MAX) {
-                bytes += small.getFirst().sizeBytes();
-                group.add(small.removeFirst());
+            List<Content.File> group = PeerContents.takeGroup(small);
+            if (!hasFreeSpace()) {
+                // A separate download prunes old versions, and respects the space that is reserved for the log.
+                group.removeIf(one -> one.sizeBytes() > SmallContents.EACH_BYTES_MAX && alone.add(one));
             }
-            requestedBytes += bytes;
+            requestedBytes += group.stream().mapToLong(Content.File::sizeBytes).sum();
             var _ = peers.fetchTogether(group)
                     .whenComplete((found, _) ->
                             background.loop().execute(() -> take(group, found == null ? Map.of() : found)));

@@ -14,6 +14,8 @@ import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
+import dev.lockstep.replication.scan.compare.SmallContents;
+import dev.lockstep.replication.transfer.PeerContents;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,11 @@ public record NeededContents(FolderTrees trees, ContentStore contents, StepRetri
             fetches.fetch(file, change.path(), RetryKey.of(entry.id()));
         }
         return Optional.of(retries.obstacle(RetryKey.of(entry.id())));
+    }
+
+    /// Returns whether the content of a file is not in memory.
+    boolean isLacking(Entry entry) {
+        return entry.content() instanceof Content.File file && contents.inline().get(file.digest()) == null;
     }
 
     private boolean isAvailable(Content.File file) {
@@ -72,11 +79,13 @@ public record NeededContents(FolderTrees trees, ContentStore contents, StepRetri
     boolean fetchAtOnce(Step step, Entry entry) {
         if (!(step instanceof Step.Create create)
                 || !(entry.content() instanceof Content.File file)
-                || file.inlineBytes() == 0
+                || file.sizeBytes() == 0
+                || file.sizeBytes() > PeerContents.TOGETHER_EACH_BYTES_MAX
                 || trees.incoming().isInOrder(entry.id())
                 || retries.isWaiting(RetryKey.of(entry.id()))
                 || fetches.isFull()
-                || contents.inline().get(file.digest()) != null) {
+                || contents.inline().get(file.digest()) != null
+                || (file.inlineBytes() == 0 && isAvailable(file))) {
             return false;
         }
         retries.failed(RetryKey.of(entry.id()));
@@ -92,7 +101,19 @@ public record NeededContents(FolderTrees trees, ContentStore contents, StepRetri
         if (entry.content() instanceof Content.File file
                 && path != null
                 && contents.inline().get(file.digest()) == null) {
-            fetches.fetch(file, path, RetryKey.of(entry.id()));
+            // The content of a recent commit may be arriving from its origin at this moment.
+            boolean isAbsent = file.inlineBytes() == 0
+                    && (trees.incoming().since(entry.id()) == null
+                            || trees.incoming().indexBefore(entry.id())
+                                    >= entry.revision().logIndex())
+                    && trees.index().main(entry.id()) == null
+                    && fetches.arePeersNear()
+                    && !isAvailable(file);
+            fetches.fetch(
+                    file,
+                    path,
+                    RetryKey.of(entry.id()),
+                    isAbsent ? PeerContents.TOGETHER_EACH_BYTES_MAX : SmallContents.EACH_BYTES_MAX);
         }
     }
 

@@ -37,6 +37,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Asks [OrderRules] which steps of a reconciliation plan may change the folder now, and in which order. One such
@@ -143,6 +144,7 @@ public final class PlacingOrder {
         private final Map<EntryId, Held> nowHeld = new LinkedHashMap<>();
         private @Nullable OrderPass<Lacking> order;
         private boolean hasDeletion;
+        private boolean hasReleased;
 
         private Pass(Reconciler.Plan plan) {
             comparingSinceNanos = trees.backlog().isComplete()
@@ -197,10 +199,15 @@ public final class PlacingOrder {
             // The delayed removals of files in a deleted directory matter only to changes in ordered
             // directories. Add those removals to the pending changes only if a change in an ordered directory
             // is pending.
-            incoming.window().stream()
-                    .filter(id -> !incoming.is(id, Suspended.AWAITING_DIRECTORY))
+            incoming.inState(state -> !(state instanceof Suspended) || (hasDeletion && state == Suspended.DOWNLOADING))
                     .forEach(this::addWithoutStep);
-            if (pending.stream().anyMatch(change -> change.ordered().isPresent())) {
+            Set<RelativePath> ordered = pending.stream()
+                    .flatMap(change -> change.ordered().stream())
+                    .collect(Collectors.toSet());
+            if (!ordered.isEmpty()) {
+                hasReleased = trees.backlog()
+                        .queue()
+                        .releaseIf(path -> ordered.stream().anyMatch(path::startsWith));
                 incoming.window().forEach(this::addWithoutStep);
             }
             Set<EntryId> slow = slowFiles();
@@ -220,13 +227,17 @@ public final class PlacingOrder {
                 return isSlow ? known.with(PendingChange.Pace.SLOW) : known;
             });
             pending.addAll(changes.skipped(pending));
+            trees.backlog().queue().predecessors(hasDeletion).forEach(file -> pending.add(changes.describe(file)));
             order = new OrderPass<>(
                     pending, reason -> reason == HoldReason.FETCHING || reason == HoldReason.NO_SPACE, begunNanos);
             return order.turns();
         }
 
         private void addWithoutStep(EntryId id) {
-            boolean isOfInterest = !id.equals(EntryId.ROOT) && (hasDeletion || !incoming.is(id, Suspended.DOWNLOADING));
+            boolean isOfInterest = !id.equals(EntryId.ROOT)
+                    && (hasDeletion || !incoming.is(id, Suspended.DOWNLOADING))
+                    && !incoming.is(id, Suspended.QUEUED)
+                    && !incoming.is(id, Suspended.REMOVING);
             if (isOfInterest && described.add(id)) {
                 changes.describe(
                                 new Lacking(id, changes.entry(id), trees.index().main(id), null))
@@ -315,8 +326,11 @@ public final class PlacingOrder {
             nextNanos = retryAt.isPresent()
                     ? OptionalLong.of(retryAt.getAsLong() + (PAUSE + 1) * (nowNanos - begunNanos))
                     : retryAt;
-            boolean isComplete = trees.observation().isComplete() && incoming.awaitingDirectory() == 0;
-            return unplanned.update(withoutStep, isComplete, isComplete && isQuiet, nowNanos);
+            boolean isComplete = trees.observation().isComplete()
+                    && incoming.awaitingDirectory() == 0
+                    && trees.backlog().queue().size() == 0
+                    && !hasReleased;
+            return unplanned.update(withoutStep, isComplete, isComplete && isQuiet, nowNanos) || hasReleased;
         }
     }
 }

@@ -32,6 +32,7 @@ import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.CommitPositions;
 import dev.lockstep.replication.replica.core.DeferredEntries;
 import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.PlacingQueue;
 import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.core.RemoteChange.Lacking;
 import dev.lockstep.replication.scan.observed.Observation;
@@ -116,8 +117,27 @@ final class RemoteChangeFacts {
             return Optional.empty();
         }
         PendingChange<Lacking> change = new PendingChange<>(
-                lacking, kind, place(lacking, path.get(), ordered), span(lacking, kind), Pace.USUAL, Optional.empty());
+                lacking,
+                kind,
+                place(lacking, path.get(), ordered),
+                span(lacking, kind),
+                backlog.queue().isBesideBulkCopy(lacking.id(), path.get(), nowNanos)
+                        ? Pace.BESIDE_BULK_COPY
+                        : Pace.USUAL,
+                Optional.empty());
         return Optional.of(obstacle(change).map(change::heldBy).orElse(change));
+    }
+
+    /// Describes a queued file, which stands for the later ones in its directory.
+    PendingChange<Lacking> describe(PlacingQueue.QueuedFile file) {
+        Lacking lacking = new Lacking(file.entry().id(), file.entry(), null, null);
+        return new PendingChange<>(
+                lacking,
+                ChangeKind.EDIT,
+                new Place(file.path(), Optional.empty()),
+                span(lacking, ChangeKind.EDIT),
+                Pace.IN_BULK_COPY,
+                Optional.of(new Obstacle(file.path(), HoldReason.NEXT_PLAN)));
     }
 
     /// Returns whether the entry has a committed change that is not in the folder yet and could delay other

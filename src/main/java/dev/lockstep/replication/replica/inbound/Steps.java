@@ -10,10 +10,12 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.materialize.Materializer;
 import dev.lockstep.replication.materialize.NewEntries;
+import dev.lockstep.replication.materialize.RemovedTrees;
 import dev.lockstep.replication.materialize.StepResult;
 import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.OrderPass;
 import dev.lockstep.replication.order.PendingChange;
+import dev.lockstep.replication.order.PendingChange.ChangeKind;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Reconciler;
 import dev.lockstep.replication.reconcile.Step;
@@ -25,13 +27,17 @@ import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.scan.observed.Observation;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// Runs the steps of a reconciliation plan that change the folder or the folder index. Also requests a new plan
 /// when failed steps are due for a retry. Only the control loop uses this class.
@@ -39,7 +45,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
     /// One plan writes at most this fraction of the entries that the backlog keeps in memory.
     private static final int PLANS_PER_WINDOW = 6;
     /// On a slow disk or a busy machine, a plan also stops writing after this time.
-    private static final long WRITING_NANOS_MAX = 1_000_000_000L;
+    private static final long WRITING_NANOS_MAX = 400_000_000L;
     /// The time limit applies only after this many writes, so that a plan is always worth its cost.
     private static final int WRITES_MIN = 256;
 
@@ -91,7 +97,8 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
     @Override
     public void step(long nowNanos) {
         restNanos = Math.min(retries.restNanos(), order.restNanos());
-        backlog.requestPlanIf(restNanos == 0 || fetches.isWaitingForPlan());
+        backlog.requestPlanIf(
+                restNanos == 0 || fetches.isWaitingForPlan() || (backlog.queue().size() > 0 && !isAwaitingDownloads()));
     }
 
     @Override
@@ -106,10 +113,49 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         retries.beginPlan();
         isBehind = false;
         Placing placing = new Placing(order.pass(plan));
-        plan.steps().forEach(placing::add);
+        materializer.announce(plan.steps().stream()
+                .filter(step -> step instanceof Step.SetAttributes && !retries.isWaiting(RetryKey.of(step)))
+                .toList());
+        for (Step step : plan.steps()) {
+            for (Deque<Step> open = new ArrayDeque<>(List.of(step)); !open.isEmpty(); ) {
+                placing.add(open.getFirst());
+                addChildren(open.removeFirst(), plan, open);
+            }
+        }
         boolean isAny = placing.run();
+        plan.steps().forEach(step -> settle(step, plan));
+        // Directories come first, even if they have not fitted into the window.
+        plan.withoutParent().keySet().forEach(backlog::loadDirectory);
         index.write();
         return isAny || isBehind;
+    }
+
+    /// If the step has created a directory, adds the steps that fill it, so that one plan creates a whole tree.
+    private void addChildren(Step step, Reconciler.Plan plan, Deque<Step> open) {
+        if (step instanceof Step.Create(Entry entry, DiskName to)
+                && plan.withoutParent().containsKey(entry.id())) {
+            IndexRecord made = index.main(entry.id());
+            for (Entry child : plan.withoutParent().getOrDefault(entry.id(), List.of())) {
+                if (made != null && made.diskName().equals(to)) {
+                    open.add(new Step.Create(child, new DiskName(made.inode(), child.name())));
+                }
+            }
+        }
+    }
+
+    private void settle(Step step, Reconciler.Plan plan) {
+        if (step instanceof Step.Replace(Item item, Entry by, boolean _)) {
+            backlog.settle(item.inode(), by);
+        } else if (step instanceof Step.SetAttributes(Item item, var _)) {
+            Optional.ofNullable(index.record(item.inode()))
+                    .flatMap(record -> plan.entries().getOrDefault(record.id(), Optional.empty()))
+                    .ifPresent(entry -> backlog.settle(item.inode(), entry));
+        }
+    }
+
+    /// Returns whether enough downloads are queued to keep the link busy.
+    public boolean isAwaitingDownloads() {
+        return fetches.batched() >= 2 * observation.bounds().sliceMax();
     }
 
     /// Returns whether the last plan had more files to write than one turn of the control loop may take.
@@ -207,11 +253,25 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
             Entry entry = NeededContents.placedEntry(step);
             if (step instanceof Step.Remove(Item item)) {
                 kept.add(item.inode());
+            } else if (entry != null && mayWaitInQueue(step, change) && !needed.wasRequested(entry)) {
+                backlog.queue().putBack(entry, change);
             } else if (entry != null
                     && !needed.wasRequested(entry)
                     && !(step instanceof Step.Replace replace && replace.isGrown())) {
                 needed.prefetch(entry, diskName(step));
             }
+        }
+
+        private boolean mayWaitInQueue(Step step, PendingChange<RemoteChange.Lacking> change) {
+            return isAwaitingDownloads()
+                    && step instanceof Step.Create create
+                    && change.kind() == ChangeKind.NEW_FILE
+                    && change.ordered().isEmpty()
+                    && change.pace() != PendingChange.Pace.SLOW
+                    && backlog.isComplete()
+                    && !backlog.queue().isSave(change.subject().id())
+                    && !usedNames.contains(create.to())
+                    && needed.isLacking(create.entry());
         }
 
         /// Tries to run a reconciliation step.
@@ -224,6 +284,10 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
             if (step instanceof Step.Remove(Item item)) {
                 removed.add(item.inode());
             }
+            if (entry != null && mayWaitInQueue(step, change) && !retries.isWaiting(key)) {
+                backlog.queue().putBack(entry, change);
+                return Optional.of(HoldReason.NEXT_PLAN);
+            }
             if ((entry != null && change.ordered().isEmpty() && needed.fetchAtOnce(step, entry)) || !isDue(step)) {
                 boolean wasChanged = backlog.incoming()
                         .held(change.subject().id())
@@ -233,12 +297,18 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
                         step,
                         wasChanged && !retries.isExplained(key) ? HoldReason.LOCAL_CHANGE : retries.obstacle(key));
             }
-            if (isLeftForNextPlan(step)) {
+            if ((change.pace() != PendingChange.Pace.BESIDE_BULK_COPY
+                            || writes * PLANS_PER_WINDOW >= 2 * backlog.windowMax())
+                    && isLeftForNextPlan(step)) {
                 return Optional.of(HoldReason.NEXT_PLAN);
             }
             StepResult result = execute(step, change.ordered().isPresent());
             if (result instanceof StepResult.Done) {
                 countWrite();
+            }
+            if (result instanceof StepResult.Missing missing
+                    && backlog.queue().isSave(change.subject().id())) {
+                fetches.hurry(missing.content());
             }
             return switch (result) {
                 case StepResult.Done() ->
@@ -308,6 +378,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
             case Step.Create one -> isDue(one) && outcomes.ended(one, create(one));
             case Step.RemoveTree tree -> removeTree(tree);
             case Step.Rebase(IndexRecord record, Inode instead) -> rebase(record, instead);
+            case Step.Forget(Inode inode) when materializer.removedTrees().contains(inode) -> false;
             case Step.Forget(Inode inode) -> {
                 IndexRecord record = index.record(inode);
                 if (record == null || record.content().isDirectory()) {
@@ -340,11 +411,26 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
     private boolean removeTree(Step.RemoveTree tree) {
         boolean isWhole = tree.files() >= shortcuts.wholeTreeFilesMin()
                 && tree.steps().stream().allMatch(this::isDue);
-        List<StepResult> results = isWhole ? materializer.removals().removeWhole(tree) : List.of();
+        if (isWhole) {
+            Set<Inode> planned =
+                    tree.steps().stream().map(step -> step.item().inode()).collect(Collectors.toSet());
+            List<EntryId> ids = planned.stream()
+                    .map(index::record)
+                    .filter(Objects::nonNull)
+                    .map(IndexRecord::id)
+                    .toList();
+            RemovedTrees.Check check =
+                    materializer.removedTrees().check(tree.top().inode(), record -> planned.contains(record.inode()));
+            if (check.advance(Integer.MAX_VALUE) && check.moveOut()) {
+                tree.steps().forEach(step -> outcomes.ended(step, new StepResult.Done()));
+                planned.forEach(backlog.outgoing()::finished);
+                ids.forEach(id -> backlog.incoming().suspend(id, RemoteChange.Suspended.REMOVING));
+                return true;
+            }
+        }
         boolean isAny = false;
-        for (int i = 0; i < tree.steps().size(); i++) {
-            Step.Remove step = tree.steps().get(i);
-            isAny |= results.isEmpty() ? run(step) : outcomes.ended(step, results.get(i));
+        for (Step.Remove step : tree.steps()) {
+            isAny |= run(step);
         }
         return isAny;
     }

@@ -236,9 +236,7 @@ public final class LocalChangeFacts {
                             file.sinceNanos(),
                             file.horizon())
                     : seen.map(Timing::of).orElseGet(() -> withoutEvent(item, kind, place));
-            Pace pace = file != null && file.isBesideBulkCopy() && unscanned.isBulkCopy()
-                    ? Pace.BESIDE_BULK_COPY
-                    : Pace.USUAL;
+            Pace pace = file == null ? Pace.USUAL : unscanned.paceOf(file);
             PendingChange<Inode> change =
                     new PendingChange<>(item.inode(), kind, place, span(timing, kind, pace), pace, Optional.empty());
             Optional<HoldReason> reason = ofContent(change, item, record);
@@ -456,7 +454,7 @@ public final class LocalChangeFacts {
                             && change.place().target().filter(mayPrecede).isPresent())
                     || (change.kind() == ChangeKind.NEW_FILE
                             && (change.span().isAfterUnlisted()
-                                    || change.pace() != Pace.USUAL
+                                    || change.pace() == Pace.BESIDE_BULK_COPY
                                     || OrderRules.isOverdue(change, nowNanos))
                             && unscanned.isAnyBefore(
                                     timing.last(), horizon, change.path().parent()));

@@ -14,7 +14,9 @@ import dev.lockstep.cluster.catalog.Applied;
 import dev.lockstep.cluster.catalog.records.Result;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.ProposalRecord;
+import dev.lockstep.replication.order.PendingChange;
 import dev.lockstep.replication.propose.Proposer;
 import dev.lockstep.replication.reconcile.ProposedFiles;
 import dev.lockstep.replication.reconcile.Step;
@@ -118,7 +120,9 @@ public final class OpenProposals implements TurnTaker {
     /// A change is left out if a majority of the voters does not have its content yet. The file is reconciled
     /// again after the content has been copied. A rotated log file may therefore be renamed before its last lines
     /// are committed.
-    void add(List<Step.ProposedChange> group) {
+    ///
+    /// @param facts what the ordering rules know about the files of the group
+    void add(List<Step.ProposedChange> group, List<PendingChange<Inode>> facts) {
         if (localChanges.isUndoing()) {
             undecided.open(group);
             reverting += group.size();
@@ -133,7 +137,7 @@ public final class OpenProposals implements TurnTaker {
             }
         }
         for (int from = 0; from < complete.size(); from += Proposal.GROUP_MAX) {
-            queued.add(complete.subList(from, Math.min(complete.size(), from + Proposal.GROUP_MAX)));
+            queued.add(complete.subList(from, Math.min(complete.size(), from + Proposal.GROUP_MAX)), facts);
         }
     }
 
@@ -172,7 +176,7 @@ public final class OpenProposals implements TurnTaker {
     private void request(Change change, Requested requested) {
         Step.ProposedChange proposed = new Step.ProposedChange(change, List.of());
         undecided.addRequest(proposed, requested);
-        queued.add(List.of(proposed));
+        queued.add(List.of(proposed), List.of());
     }
 
     /// Returns whether the hard backpressure limit is reached. The scan then stops reading any files, even files
@@ -194,7 +198,10 @@ public final class OpenProposals implements TurnTaker {
         if (!queued.isEmpty() || !sent.isEmpty() || isAnyEarlier() || copies.isAwaitingSession()) {
             proposer.openSession(earlier::usedSession);
         }
-        while (!queued.isEmpty() && proposer.hasRoom()) {
+        while (!queued.isEmpty()
+                && proposer.hasRoom()
+                && (queued.hasOvertaken()
+                        || !proposer.isSaturatedBy(sent.changes().count()))) {
             sent.send(queued.nextBatch(proposer.fittingBytes(), proposer.changesMax()));
         }
         if (isAllPlanned && queued.isEmpty()) {

@@ -182,13 +182,13 @@ public final class ProposalGate implements TurnTaker {
             ClosedFile file = next.survey.closed(change.subject()).orElse(null);
             select(next, change, hold, file);
             if (hold != null && file != null) {
-                fresh += !file.isBesideBulkCopy() && nowNanos - file.seenNanos() < OrderRules.OVERTAKE_AFTER_NANOS
-                        ? 1
-                        : 0;
-                if (change.has(HoldReason.COPYING)
-                        && OrderRules.isOverdue(change, nowNanos)
-                        && file.item().content() instanceof Content.File content) {
-                    overdue.putIfAbsent(change.path().parent(), content);
+                fresh += !file.isReadAhead() && nowNanos - file.seenNanos() < OrderRules.OVERTAKE_AFTER_NANOS ? 1 : 0;
+                if (change.has(HoldReason.COPYING) && file.item().content() instanceof Content.File content) {
+                    if (change.pace() == PendingChange.Pace.BESIDE_BULK_COPY) {
+                        overdue.putFirst(change.path(), content);
+                    } else if (OrderRules.isOverdue(change, nowNanos)) {
+                        overdue.putIfAbsent(change.path().parent(), content);
+                    }
                 }
             }
         }
@@ -282,6 +282,8 @@ public final class ProposalGate implements TurnTaker {
                 && proposals.files().isEmpty()
                 && first.isCaughtUp();
         Set<Inode> timed = new HashSet<>();
+        Map<Inode, PendingChange<Inode>> facts = new HashMap<>();
+        round.pending().forEach(change -> facts.put(change.subject(), change));
         for (List<Step.ProposedChange> group : round.groups()) {
             FailPoint.PROPOSING_PLANNED.pass();
             for (Inode inode : Lineup.files(group)) {
@@ -290,7 +292,12 @@ public final class ProposalGate implements TurnTaker {
                     times.proposed(inode, file.path(), file.queuedNanos());
                 }
             }
-            proposals.add(group);
+            proposals.add(
+                    group,
+                    Lineup.files(group).stream()
+                            .map(facts::get)
+                            .filter(Objects::nonNull)
+                            .toList());
         }
         selected.survey.events().forgetBefore(round.pending());
         followUp(round, selected, isFinal, nowNanos);

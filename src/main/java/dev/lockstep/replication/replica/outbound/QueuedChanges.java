@@ -1,6 +1,9 @@
 package dev.lockstep.replication.replica.outbound;
 
 import dev.lockstep.base.model.Change;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.order.OrderRules;
+import dev.lockstep.replication.order.PendingChange;
 import dev.lockstep.replication.reconcile.Step;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,8 +17,18 @@ final class QueuedChanges {
     /// The approximate maximum number of files in one proposal.
     private static final int RECORDS_MAX = 256;
 
+    /// After this many proposals with saves, bulk work gets one, so that it is never starved.
+    private static final int AHEAD_MAX = 8;
+
     private final UndecidedChanges undecided;
-    private final Deque<List<Step.ProposedChange>> ready = new ArrayDeque<>();
+    private final Deque<Group> ready = new ArrayDeque<>();
+
+    /// The number of proposals in a row that have passed bulk work.
+    private int proposalsAhead;
+
+    /// @param facts what the ordering rules know about the files; empty if the group has to keep its place
+    /// @param hasOvertaken whether the group has passed bulk work. Such groups get a small proposal of their own
+    private record Group(List<Step.ProposedChange> changes, List<PendingChange<Inode>> facts, boolean hasOvertaken) {}
 
     QueuedChanges(UndecidedChanges undecided) {
         this.undecided = undecided;
@@ -26,22 +39,51 @@ final class QueuedChanges {
     }
 
     Stream<Step.ProposedChange> changes() {
-        return ready.stream().flatMap(List::stream);
+        return ready.stream().flatMap(group -> group.changes().stream());
     }
 
-    void add(List<Step.ProposedChange> group) {
+    /// Queues a group at the end, or ahead of bulk work as far as [OrderRules] allows.
+    void add(List<Step.ProposedChange> group, List<PendingChange<Inode>> known) {
         undecided.open(group);
-        ready.addLast(group);
+        List<PendingChange<Inode>> facts = known.size() != group.size() || Lineup.hasMove(group) ? List.of() : known;
+        Deque<Group> overtaken = new ArrayDeque<>(0);
+        boolean isSave = facts.size() == 1
+                && facts.getFirst().kind().isFile()
+                && facts.getFirst().pace() != PendingChange.Pace.IN_BULK_COPY
+                && undecided.size() > RECORDS_MAX
+                && proposalsAhead < AHEAD_MAX;
+        while (isSave && !ready.isEmpty() && mayOvertake(facts.getFirst(), ready.getLast())) {
+            overtaken.addFirst(ready.removeLast());
+        }
+        ready.addLast(new Group(
+                group, facts, isSave && (ready.isEmpty() || ready.getLast().hasOvertaken())));
+        ready.addAll(overtaken);
+    }
+
+    /// Requests from outside the folder, such as a rewind, have no order relative to local changes.
+    private boolean mayOvertake(PendingChange<Inode> change, Group queued) {
+        return isRequest(queued)
+                || (!queued.facts().isEmpty()
+                        && queued.facts().stream().allMatch(one -> OrderRules.mayOvertake(change, one)));
+    }
+
+    private boolean isRequest(Group group) {
+        return undecided.request(group.changes().getFirst()) != null;
+    }
+
+    /// Returns whether the next proposal has only changes that have passed bulk work.
+    boolean hasOvertaken() {
+        return ready.getFirst().hasOvertaken();
     }
 
     /// Puts changes back at the head of the queue, because they did not fit into the proposal.
     void putBack(List<Step.ProposedChange> rest) {
-        ready.addFirst(rest);
+        ready.addFirst(new Group(rest, List.of(), false));
     }
 
     void withdrawAll() {
         while (!ready.isEmpty()) {
-            ready.removeFirst().forEach(undecided::withdraw);
+            ready.removeFirst().changes().forEach(undecided::withdraw);
         }
     }
 
@@ -50,8 +92,10 @@ final class QueuedChanges {
         List<Step.ProposedChange> batch = new ArrayList<>();
         int contentBytes = 0;
         int records = 0;
-        while (!ready.isEmpty() && records <= RECORDS_MAX) {
-            List<Step.ProposedChange> group = ready.getFirst();
+        boolean isAhead = hasOvertaken();
+        proposalsAhead = isAhead ? proposalsAhead + 1 : 0;
+        while (!ready.isEmpty() && records <= RECORDS_MAX && (!isAhead || hasOvertaken())) {
+            List<Step.ProposedChange> group = ready.getFirst().changes();
             for (Step.ProposedChange proposed : group) {
                 contentBytes += contentBytes(proposed);
             }
@@ -59,7 +103,7 @@ final class QueuedChanges {
             if (!batch.isEmpty() && (isFull || !person(group).equals(person(batch)))) {
                 break;
             }
-            for (Step.ProposedChange proposed : ready.removeFirst()) {
+            for (Step.ProposedChange proposed : ready.removeFirst().changes()) {
                 batch.add(proposed);
                 records += proposed.agreed().size();
             }
@@ -76,11 +120,9 @@ final class QueuedChanges {
     /// Withdraws all queued local changes, so that they are reconciled again. Call this when a file has changed
     /// since it was scanned. The changes behind that file must not overtake the file's new version.
     void withdrawLocal() {
-        List<List<Step.ProposedChange>> local = ready.stream()
-                .filter(group -> undecided.request(group.getFirst()) == null)
-                .toList();
-        ready.removeIf(group -> undecided.request(group.getFirst()) == null);
-        local.forEach(group -> group.forEach(undecided::withdraw));
+        List<Group> local = ready.stream().filter(group -> !isRequest(group)).toList();
+        ready.removeIf(group -> !isRequest(group));
+        local.forEach(group -> group.changes().forEach(undecided::withdraw));
     }
 
     static int contentBytes(Step.ProposedChange proposed) {

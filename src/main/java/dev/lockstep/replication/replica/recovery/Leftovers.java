@@ -22,6 +22,7 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.materialize.DisplacedFiles;
 import dev.lockstep.replication.materialize.DoubtfulFiles;
+import dev.lockstep.replication.materialize.RemovedTrees;
 import dev.lockstep.replication.replica.core.FolderStores;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.observed.Observation;
@@ -82,6 +83,11 @@ public final class Leftovers {
                 .filter(DirectoryItem::isNameable)
                 .map(DirectoryItem::name)
                 .collect(Collectors.toSet());
+        // A power loss may have undone the rename of a deleted tree, or damaged its files.
+        index.below(Inode.ASIDE).stream()
+                .filter(top -> RemovedTrees.isOutside(top)
+                        && (loss != null || !names.contains(top.diskName().name())))
+                .forEach(top -> RemovedTrees.restoreRecord(top, index, observation));
         index.below(Inode.ASIDE).stream()
                 .filter(record -> !names.contains(record.diskName().name()))
                 .forEach(record -> observation.miss(record.inode()));
@@ -139,13 +145,15 @@ public final class Leftovers {
     }
 
     /// Moves a directory from the staging directory back into the folder. The previous run had moved the
-    /// directory out in order to delete it. Reconciliation removes the directory again, unless a program has
-    /// written to it.
+    /// directory out in order to delete it, but [RemovedTrees] cannot continue with it. Reconciliation removes
+    /// the directory again, unless a program has written to it.
     private void returnTree(Location tree, Stamp stamp) throws IOException {
         IndexRecord record = index.record(
                 Inode.of(stamp, new DiskName(Inode.ASIDE, tree.path().name())));
         RelativePath path = record == null ? null : index.path(record);
-        takenOut.giveBack(tree, path == null ? RelativePath.ROOT.child(Name.of("recovered")) : path);
+        if (record == null || !RemovedTrees.isOutside(record)) {
+            takenOut.giveBack(tree, path == null ? RelativePath.ROOT.child(Name.of("recovered")) : path);
+        }
     }
 
     private static void remove(Location file) throws IOException {

@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ public final class LargeReads {
     private final FolderScanner scanner;
     private final Background background;
     private final LongSupplier clock;
-    private final LongFunction<EditedBytes> edited;
+    private final BiFunction<Long, Boolean, EditedBytes> edited;
     /// The files that are being read, each with the sequence number of the change hint that caused the read.
     private final Map<RelativePath, Long> reading = new HashMap<>();
     /// The finished reads. Each is kept until its path is compared with the folder index again.
@@ -31,10 +31,13 @@ public final class LargeReads {
     /// @param nextSequence the sequence number to use for changes that were made after the read began
     public record Finished(long nextSequence, long tookNanos) {}
 
-    /// @param edited is called with the size of a rewritten file, and returns the callbacks that receive the
-    ///     file's bytes
+    /// @param edited is called with the size of a file and whether it was rewritten, and returns the callbacks
+    ///     that receive the file's bytes
     public LargeReads(
-            FolderScanner scanner, Background background, LongSupplier clock, LongFunction<EditedBytes> edited) {
+            FolderScanner scanner,
+            Background background,
+            LongSupplier clock,
+            BiFunction<Long, Boolean, EditedBytes> edited) {
         this.edited = edited;
         this.scanner = scanner;
         this.background = background;
@@ -61,8 +64,7 @@ public final class LargeReads {
 
     private Optional<StableRead> read(RelativePath path, ScanResult.Large file) {
         try {
-            return Optional.ofNullable(
-                    scanner.readLarge(path, file, file.isRewritten() ? edited : _ -> EditedBytes.UNUSED));
+            return Optional.ofNullable(scanner.readLarge(path, file, size -> edited.apply(size, file.isRewritten())));
         } catch (IOException unreadableNow) {
             return Optional.empty();
         }

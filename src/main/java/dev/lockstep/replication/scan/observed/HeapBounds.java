@@ -20,4 +20,9 @@ public record HeapBounds(Workspace workspace, int filesMax, int changesBytesMax)
     public int bytesMax(HeapBudget share) {
         return (int) ((long) share.bytes() * changesBytesMax / HeapBudget.LOCAL_CHANGES.bytes());
     }
+
+    /// Returns how many changes of bulk work a stage handles in one turn of the control loop.
+    public int sliceMax() {
+        return Math.ceilDiv(filesMax, 32);
+    }
 }
