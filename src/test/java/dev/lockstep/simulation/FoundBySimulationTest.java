@@ -1629,7 +1629,9 @@ final class FoundBySimulationTest {
         "STORE, 91",
         "STORE, 191",
         "STORE, 376",
-        "STORE, 1271"
+        "STORE, 1271",
+        "BULK, 20",
+        "BULK, 21"
     })
     void routineHasNoViolation(Routine routine, long seed) {
         assertThat(Simulation.run(routine.write(seed), snapshots, null).violations())

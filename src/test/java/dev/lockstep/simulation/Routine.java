@@ -3,6 +3,7 @@ package dev.lockstep.simulation;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.RenameMode;
+import dev.lockstep.replication.order.BulkWork;
 import dev.lockstep.simulation.UserStep.Opening;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,7 +35,10 @@ enum Routine {
     DEPLOYMENT("app/current"),
     /// One machine imitates LevelDB or Redis. It appends to logs that stay open, writes and deletes tables, and
     /// renames a pointer into place.
-    STORE("db");
+    STORE("db"),
+    /// One machine copies a tree and marks it as complete, then updates it, changes its permissions and deletes
+    /// it. Meanwhile it saves a file beside the tree, and the other nodes are killed.
+    BULK("site/tree/DONE");
 
     /// The files that every release contains.
     static final List<String> RELEASE_FILES = List.of("index", "lib/a", "lib/b", "model");
@@ -68,10 +72,12 @@ enum Routine {
             case REPOSITORY -> author.repository();
             case DEPLOYMENT -> author.deployment();
             case STORE -> author.store();
+            case BULK -> author.bulk(seed % 20 == 0 ? BulkWork.CHANGES_MIN + 200 : 60);
         }
         // A node orders files by their timestamps if it got no inotify events for them. The workloads that check
         // the order of files therefore need a clock with a fine resolution.
-        long tickNanos = this == COPY || this == REPOSITORY || author.random.nextBoolean() ? 1 : 4 * MILLI;
+        long tickNanos =
+                this == COPY || this == BULK || this == REPOSITORY || author.random.nextBoolean() ? 1 : 4 * MILLI;
         return new Script(
                 new Setting(seed, 3, tickNanos, true, Long.MAX_VALUE, 2 * MILLI, true),
                 author.lines,
@@ -190,6 +196,47 @@ enum Routine {
             }
             fault(random.nextLong(beganNanos, nowNanos));
             pause(4_000, 5_000);
+        }
+
+        private void bulk(int count) {
+            RelativePath tree = path.parent();
+            RelativePath note = RelativePath.of(tree.parent() + "/notes/today");
+            List<RelativePath> files = IntStream.range(0, count)
+                    .mapToObj(i -> RelativePath.of(tree + "/d" + i / 20 + "/f" + i))
+                    .toList();
+            then(1, new UserStep.MakeDirectories(note.parent()));
+            pause(500, 1_000);
+            // The simulated nodes are so fast that only an outage lets the work pile up.
+            now(new Script.Happening.CutOff(1 + random.nextInt(3)));
+            for (RelativePath file : files) {
+                then(1, new UserStep.MakeDirectories(file.parent()));
+                save(1, file, Opening.EXCLUSIVE, random.nextInt(30) == 0 ? 5_000 : 1);
+            }
+            pause(0, 3_000);
+            save(1, note, Opening.TRUNCATE, 1);
+            save(1, path, Opening.EXCLUSIVE, 1);
+            now(new Script.Happening.Healed());
+            pause(15_000, 16_000);
+            List<Runnable> stages = List.of(
+                    () -> files.stream()
+                            .filter(_ -> random.nextInt(3) == 0)
+                            .forEach(file -> save(1, file, Opening.TRUNCATE, 1)),
+                    () -> files.forEach(file -> then(1, new UserStep.ChangeMode(file, 0664))),
+                    () -> then(1, new UserStep.RemoveTree(tree)));
+            for (Runnable stage : stages) {
+                int killed = 2 + random.nextInt(2);
+                now(new Script.Happening.Killed(killed, 1 + random.nextInt(12 * count)));
+                stage.run();
+                pause(0, 20);
+                save(1, note, Opening.TRUNCATE, 1);
+                pause(1_000, 3_000);
+                now(new Script.Happening.Started(killed));
+                pause(0, 2_000);
+            }
+        }
+
+        private void now(Script.Happening happening) {
+            lines.add(new Script.Line(nowNanos, happening));
         }
 
         private void saveInAnyWay(RelativePath file) {

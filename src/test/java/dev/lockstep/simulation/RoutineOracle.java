@@ -100,6 +100,9 @@ final class RoutineOracle {
         if (routine == Routine.SWAP && follower.missingSinceNanos >= 0 && nowNanos > follower.missingSinceNanos) {
             simulation.violation("node " + machine.number() + " lacks " + routine.path() + " for a time");
         }
+        if (routine == Routine.BULK && now != null && follower.file == null) {
+            requireTreeOfMarker(machine);
+        }
         if (follower.file != null && now != follower.file && follower.missingSinceNanos < 0) {
             follower.leftNanos.add(nowNanos);
         }
@@ -125,11 +128,23 @@ final class RoutineOracle {
                 case ROTATION -> requireEachLineOnce();
                 case DUMP -> requireWholeDump(view);
                 case SWAP -> requireOneSite(view);
+                case BULK ->
+                    view.find(routine.path().parent())
+                            .ifPresent(tree -> simulation.violation("the deleted tree has returned: " + tree));
                 case COPY, REPOSITORY, DEPLOYMENT, STORE ->
                     simulation.machines().forEach(this::observe);
             }
             return true;
         });
+    }
+
+    private void requireTreeOfMarker(SimulatedMachine machine) {
+        steps(script)
+                .flatMap(step -> step instanceof UserStep.Open open ? Stream.of(open.path()) : Stream.empty())
+                .filter(file -> file.startsWith(routine.path().parent())
+                        && machine.disk().findOrNull(machine.folder(), file) == null)
+                .findFirst()
+                .ifPresent(file -> simulation.violation("on node " + machine.number() + " the marker passes " + file));
     }
 
     private void requireAllChunks(Catalog.View view) {

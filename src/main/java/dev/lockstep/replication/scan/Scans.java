@@ -103,10 +103,6 @@ public final class Scans {
     private long lastSequence;
     private long aheadNanos;
 
-    /// Whether [#compareWithRecord] was called since the last turn. Such calls share the check of their
-    /// directories.
-    private boolean isAnsweringRequests;
-
     /// Backpressure: how much more work the stages after the scan can accept.
     public enum Capacity {
         /// There is no limit, and all paths are scanned.
@@ -408,7 +404,6 @@ public final class Scans {
     public boolean step(Capacity capacity) {
         scanner.begin();
 
-        isAnsweringRequests = false;
         // The event of a save may be behind those of bulk work, so events are taken before anything is read.
         long untilNanos = clock.getAsLong() + 2 * BULK_STEP_NANOS_MAX;
         while (takeHints() && clock.getAsLong() - untilNanos < 0) {
@@ -731,10 +726,7 @@ public final class Scans {
     ///
     /// @return true if the path has neither an unproposed change nor a pending proposal
     public boolean compareWithRecord(RelativePath path) {
-        if (!isAnsweringRequests) {
-            scanner.begin();
-            isAnsweringRequests = true;
-        }
+        scanner.beginRequests();
         ScanQueue.Queued file = order.queue().get(path);
         if (file == null) {
             compare(path, lastSequence, Cause.EVENT);

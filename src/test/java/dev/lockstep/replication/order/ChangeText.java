@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 /// - `>target` and `<oldTarget` give the targets of a symlink.
 /// - `@first..last` or `@position` gives the position. The default is the number of the change in its list.
 /// - `!OBSTACLE` blocks the change with the [HoldReason] of that name.
-/// - `slow` marks a slow file, and `beside` marks a file that was saved during a bulk copy in other directories.
+/// - `slow` marks a slow file, `bulk` marks a file of a bulk copy, and `beside` marks a file that was saved during a
+/// bulk copy in other directories.
 /// - `unlisted` means that earlier files may be unknown, and `from:node` names the server that made the change.
 ///
 /// Every directory named `repo` is an ordered directory.
@@ -57,7 +58,9 @@ final class ChangeText {
                         words.contains("unlisted")),
                 words.contains("slow")
                         ? PendingChange.Pace.SLOW
-                        : words.contains("beside") ? PendingChange.Pace.BESIDE_BULK_COPY : PendingChange.Pace.USUAL,
+                        : words.contains("beside")
+                                ? PendingChange.Pace.BESIDE_BULK_COPY
+                                : words.contains("bulk") ? PendingChange.Pace.IN_BULK_COPY : PendingChange.Pace.USUAL,
                 word(words, "!").map(reason -> new Obstacle(path, HoldReason.valueOf(reason))));
     }
 

@@ -124,4 +124,28 @@ final class OrderRulesTest {
                 .map(turn -> turn.change().subject())
                 .containsExactly(order.split(" ", -1));
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # queued                  | the change                | may it be proposed first?
+            new_file a/b/e bulk       | edit a/c/f beside         | true
+            new_file a/b/e bulk       | new_file a/c/f beside     | true
+            new_file a/b/e bulk       | edit a/f beside           | true
+            new_file a/b/e bulk       | new_file a/DONE beside    | false
+            new_file a/b/e bulk       | edit a/b/f beside         | false
+            new_file a/b/e bulk       | edit c/f                  | false
+            new_file a/b/e bulk       | edit repo/f beside        | false
+            new_file a/b/e bulk       | symlink c/l >a/b beside   | false
+            new_file a/b/e bulk       | deletion c/f beside       | false
+            edit a/e beside           | edit c/f beside           | false
+            deletion a/b/e            | edit a/c/f                | true
+            other a/b/e               | edit a/c/f                | true
+            other a                   | new_file a/c/f            | false
+            symlink a/l >b            | edit c/f                  | false
+            """)
+    void onlyAnUnrelatedSaveIsProposedAheadOfBulkWork(String queued, String change, boolean expected) {
+        List<PendingChange<String>> both = ChangeText.parse(queued + ";" + change);
+
+        assertThat(OrderRules.mayOvertake(both.getLast(), both.getFirst())).isEqualTo(expected);
+    }
 }

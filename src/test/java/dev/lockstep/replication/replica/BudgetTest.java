@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.stream.Gatherers;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
@@ -45,6 +47,7 @@ final class BudgetTest {
 
     private final List<String> paths = PeerFiles.paths("site", FILES, 100);
     private SoloFolder solo;
+    private PeerFiles peer;
     private Path recorded;
 
     /// The work per file.
@@ -65,7 +68,7 @@ final class BudgetTest {
         // With this clock, no file is so new that the node has to read it again after a tick of the file system's
         // clock.
         solo.wallClock = () -> Instant.now().plus(Duration.ofMinutes(1));
-        var _ = new PeerFiles(solo);
+        peer = new PeerFiles(solo);
         for (String path : paths) {
             Files.createDirectories(solo.folder.resolve(path).getParent());
         }
@@ -142,6 +145,63 @@ final class BudgetTest {
         work.assertWithin(new Work(12.5, 11.5, 0.0, 0.0));
     }
 
+    @Test
+    void applyingCommittedPermissionsReadsNoContent() throws IOException {
+        write(MEDIUM_BYTES);
+        solo.awaitSettled();
+        List<List<Change>> commits = paths.stream()
+                .<Change>map(path -> new Change.SetAttributes(
+                        solo.entry(path).id(),
+                        OptionalInt.of(0600),
+                        OptionalLong.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()))
+                .gather(Gatherers.windowFixed(FILES_PER_COMMIT))
+                .toList();
+
+        Work work = count(() -> {
+            commits.forEach(solo::peerCommits);
+            solo.turn();
+            hint(Hint.Cause.ATTRIBUTES);
+        });
+
+        assertThat(Files.getPosixFilePermissions(solo.folder.resolve(paths.getLast())))
+                .hasSize(2);
+        work.assertWithin(new Work(10.5, 1.5, 0.0, 1.0));
+        assertThat(count(() -> solo.barrier(true)).hashPasses())
+                .as("in the next rescan")
+                .isZero();
+    }
+
+    @Test
+    void replacingSmallFilesStaysWithinBudget() throws IOException {
+        write(SMALL_BYTES / 2);
+        solo.awaitSettled();
+        List<Runnable> commits = paths.stream()
+                .gather(Gatherers.windowFixed(FILES_PER_COMMIT))
+                .map(this::creation)
+                .toList();
+
+        Work work = count(() -> commits.forEach(Runnable::run));
+
+        assertThat(solo.files().values()).hasSize(FILES).allMatch(text -> text.length() == SMALL_BYTES);
+        work.assertWithin(new Work(31.5, 5.5, 3.0, 0.0));
+    }
+
+    @Test
+    void joiningFetchesMediumFilesInBatches() throws IOException {
+        peer.padding = MEDIUM_BYTES;
+        peer.installSnapshot(paths);
+
+        Work work = count(() -> {});
+
+        assertThat(solo.files()).hasSize(FILES);
+        assertThat(peer.sent()).isEqualTo(FILES);
+        assertThat(peer.requests()).isLessThanOrEqualTo(FILES / 8);
+        work.assertWithin(new Work(13.5, 11.0, 1.0, 0.0));
+    }
+
     private Work count(Runnable cause) throws IOException {
         try (Recording recording = new Recording()) {
             String methods = String.join(
@@ -192,7 +252,13 @@ final class BudgetTest {
 
     private Change put(String path) {
         Content file = SoloFolder.file(text(path, SMALL_BYTES));
-        return new Change.Put(solo.entryPath(path), Optional.empty(), Revision.NONE, file, new Attributes(0644, 0));
+        Optional<Entry> old = solo.catalog.read(view -> view.find(RelativePath.of(path)));
+        return new Change.Put(
+                solo.entryPath(path),
+                old.map(Entry::id),
+                old.map(Entry::revision).orElse(Revision.NONE),
+                file,
+                new Attributes(0644, 0));
     }
 
     private Change deletion(String path) {

@@ -59,7 +59,8 @@ final class PeerFiles implements PeerContents {
         String content = path + " ".repeat(padding);
         Content.File file = SoloFolder.file(content);
         contents.put(file.digest(), Bytes.utf8(content));
-        solo.peerCommits(put(path, file), solo.isLogCut ? new String[] {content} : new String[0]);
+        solo.peerCommits(
+                put(path, file), solo.isLogCut && file.inlineBytes() > 0 ? new String[] {content} : new String[0]);
     }
 
     void link(String path, String target) {
@@ -87,7 +88,14 @@ final class PeerFiles implements PeerContents {
 
     @Override
     public CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path) {
-        return CompletableFuture.failedFuture(new IOException("withheld"));
+        Bytes large = content.inlineBytes() > 0
+                ? null
+                : fetchTogether(List.of(content)).join().get(content.digest());
+        if (large == null) {
+            return CompletableFuture.failedFuture(new IOException("withheld"));
+        }
+        solo.contents().inline().add(content.digest(), large, solo.logIndex() + 1);
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

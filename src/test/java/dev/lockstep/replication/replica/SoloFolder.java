@@ -420,6 +420,11 @@ public final class SoloFolder {
         });
     }
 
+    /// Lets time pass without running the replica, as a slow turn does.
+    void spend(Duration time) {
+        loop.spend(time);
+    }
+
     long nowNanos() {
         return loop.nowNanos();
     }

@@ -110,4 +110,8 @@ final class SteppedLoop {
         nowNanos += Math.min(restNanos, nanosMax);
         runUntilIdle();
     }
+
+    void spend(Duration time) {
+        nowNanos += time.toNanos();
+    }
 }

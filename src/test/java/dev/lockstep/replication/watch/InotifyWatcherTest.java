@@ -120,6 +120,18 @@ class InotifyWatcherTest {
     }
 
     @Test
+    void settingTheMtimeIsNotReportedAsAWrite() throws Exception {
+        Files.writeString(folder.resolve("f"), "x");
+        drain();
+        hints.clear();
+
+        root.setMtime(at("f"), 1_000_000_000L);
+        drain();
+
+        assertThat(hints).containsExactly(new Hint.Dirty(at("f"), Hint.Cause.ATTRIBUTES));
+    }
+
+    @Test
     void watcherIgnoresWritesMadeByLockstep() throws Exception {
         for (String name : List.of("new", "other")) {
             try (OutputStream _ = Files.newOutputStream(home.resolve("staged").resolve(name))) {

@@ -9,6 +9,8 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.order.HoldReason;
+import dev.lockstep.replication.reconcile.Disk;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.DeferredEntries;
 import dev.lockstep.replication.replica.core.DeferredEntries.Position;
@@ -110,7 +112,9 @@ public final class BacklogWindow implements TurnTaker {
             checkedNanos = nowNanos;
         } else if (isPlanned || nowNanos - checkedNanos >= CHECK_EVERY_NANOS) {
             checkedNanos = nowNanos;
-            if (!backlog.loadIfAllFit() && backlog.isComplete() && isFirstScanDone.getAsBoolean()) {
+            if (!backlog.loadIfAllFit()
+                    && backlog.isComplete()
+                    && (isFirstScanDone.getAsBoolean() || isScanBlocked())) {
                 advance(nowNanos);
             }
         }
@@ -127,6 +131,18 @@ public final class BacklogWindow implements TurnTaker {
         if (size() > 2 * entriesMax) {
             deferLatest();
         }
+    }
+
+    /// Returns whether the scan lacks memory while scanned files wait for deferred entries. This happens after a
+    /// kill during a large deletion, when recently written files are read again.
+    private boolean isScanBlocked() {
+        return trees.observation().pressure() != Disk.Pressure.NONE
+                && incoming
+                        .inState(state -> state instanceof RemoteChange.Held held
+                                && held.hold().cause().reason() == HoldReason.BACKLOG)
+                        .stream()
+                        .flatMap(id -> trees.index().of(id).stream())
+                        .anyMatch(record -> trees.observation().isDiffering(record.inode()));
     }
 
     private int size() {

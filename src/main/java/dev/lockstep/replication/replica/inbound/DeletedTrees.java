@@ -29,9 +29,9 @@ public final class DeletedTrees implements TurnTaker {
     private final BooleanSupplier isRecovered;
     private final int sliceMax;
     private boolean hasResumed;
-    private @Nullable Candidate candidate;
+    private @Nullable CheckedTree candidate;
 
-    private record Candidate(IndexRecord top, RemovedTrees.Check check) {}
+    private record CheckedTree(IndexRecord top, RemovedTrees.Check check) {}
 
     public DeletedTrees(FolderTrees trees, RemovedTrees removed, Scans scans, BooleanSupplier isRecovered) {
         this.trees = trees;
@@ -64,12 +64,12 @@ public final class DeletedTrees implements TurnTaker {
             return;
         }
         if (candidate == null || !candidate.top().equals(top)) {
-            candidate = new Candidate(top, removed.check(top.inode(), this::isDeleted));
+            candidate = new CheckedTree(top, removed.check(top.inode(), this::isDeleted));
         }
         advance(candidate, nowNanos);
     }
 
-    private void advance(Candidate tree, long nowNanos) {
+    private void advance(CheckedTree tree, long nowNanos) {
         if (!tree.check().advance(4 * sliceMax)) {
             deleted.extend(nowNanos);
         } else if (!isUnobstructed(tree.top())) {

@@ -83,6 +83,7 @@ public final class FolderScanner {
     private final SequencedSet<Stamp> linked = new LinkedHashSet<>();
     /// The directories that have been found since the last call of [#begin].
     private final Map<RelativePath, Inode> directories = new HashMap<>();
+    private boolean isAnsweringRequests;
 
     /// @param contents receives the bytes of small changed files
     public FolderScanner(ObservedFolder folder, SmallContents contents, StampProof proof) {
@@ -135,6 +136,15 @@ public final class FolderScanner {
     public void begin() {
         directories.clear();
         probe.begin();
+        isAnsweringRequests = false;
+    }
+
+    /// Starts a round for the requests that arrive between two turns, unless it has started already.
+    public void beginRequests() {
+        if (!isAnsweringRequests) {
+            begin();
+            isAnsweringRequests = true;
+        }
     }
 
     /// Compares one path with the folder index, and records any difference in the [Observation].

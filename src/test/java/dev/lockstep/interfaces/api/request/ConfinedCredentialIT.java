@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.Limits;
 import dev.lockstep.interfaces.api.LoneNode;
 import dev.lockstep.it.Shell;
 import java.io.IOException;
@@ -16,6 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,6 +116,23 @@ final class ConfinedCredentialIT {
                 .isEqualTo(404);
         assertThat(ask("GET", "/v1/files/open/moved").body()).isEqualTo("harmless\n");
         assertThat(node.json("/v1/changes/?since=0").path("changes").size()).isEqualTo(lines);
+    }
+
+    @Test
+    void batchHasOnlyFilesThatAreInTheDirectoryNow() throws Exception {
+        Shell.in(node.folder(), "mv open/leaving private");
+        node.sync();
+        String batch = "/v1/contents/open?digest=" + PRIVATE + "&ids=";
+
+        HttpResponse<String> all = ask(
+                "GET",
+                batch + IntStream.range(0, 50).mapToObj(Integer::toString).collect(Collectors.joining(",")));
+
+        assertThat(all.body()).contains("open/file").doesNotContain("private", "leaving");
+        assertThat(all.headers().firstValue("Cache-Control")).contains("no-store");
+        for (String bad : List.of("1,,2", "-1", "x", "9".repeat(30), "1,".repeat(Limits.BATCH_FILES_MAX) + "1")) {
+            assertThat(ask("GET", batch + bad).statusCode()).as(bad).isEqualTo(400);
+        }
     }
 
     @Test
