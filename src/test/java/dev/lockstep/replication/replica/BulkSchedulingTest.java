@@ -22,7 +22,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Gatherers;
-/// Tests that bulk work is done in slices, and that a save below the same top-level directory passes it.
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests that bulk work is done in slices, and that a save below the same top-level directory passes it.
 final class BulkSchedulingTest {
     private static final String NOTE = "site/notes/today";
     private static final String MARKER = "site/tree/DONE";

@@ -110,7 +110,7 @@ public final class CommitIntake {
         long surplus = backlog.queue().inlineBytes() + BYTES_MAX - HeapBudget.INCOMING_CONTENTS.bytes();
         boolean isFull = backlog.queue().size() > 0
                 && backlog.incoming().deferred().isEmpty()
-                && backlog.incoming().size() > backlog.windowMax() / 4 * 3;
+                && backlog.incoming().size() > backlog.windowMax() * 3L / 4;
         admit(isFull ? 0 : Math.clamp(takenBytes - surplus, 0, takenBytes));
     }
 
