@@ -94,7 +94,7 @@ public final class Materializer {
         this.takenOut = doubtful.takenOut();
 
         this.appends = new Appends(index, observation, takenOut.contents(), owners.xattrs(), new HashSet<>());
-        this.removals = new Removals(index, observation, locations, staging, doubtful, ignored);
+        this.removals = new Removals(index, observation, staging, doubtful, ignored);
         this.removedTrees = new RemovedTrees(index, observation, locations, staging, removals, takenOut);
         this.created = new NewEntries(index, observation, owners, locations, staging, ignored);
         this.moves = new Moves(index, observation, locations, staging, created::place);

@@ -27,7 +27,7 @@ final class Removals {
 
     private final FolderIndex index;
     private final Observation observation;
-    private final Locations locations;
+
     private final Staging staging;
     private final DoubtfulFiles doubtful;
     private final DisplacedFiles takenOut;
@@ -37,13 +37,12 @@ final class Removals {
     Removals(
             FolderIndex index,
             Observation observation,
-            Locations locations,
             Staging staging,
             DoubtfulFiles doubtful,
             Materializer.IgnoredContents ignored) {
         this.index = index;
         this.observation = observation;
-        this.locations = locations;
+
         this.staging = staging;
         this.doubtful = doubtful;
         this.takenOut = doubtful.takenOut();

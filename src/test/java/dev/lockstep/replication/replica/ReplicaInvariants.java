@@ -111,7 +111,9 @@ public final class ReplicaInvariants {
     private boolean isBeingScanned(Inode file) {
         Item item = observation.item(file);
         RelativePath path = item == null ? null : observation.path(item.diskName());
-        return path == null || item == null || item.content().isDirectory() ? scans.size() > 0 : scans.isPending(path);
+        return (path == null || item == null || item.content().isDirectory())
+                ? scans.size() > 0
+                : scans.isPending(path);
     }
 
     private void checkRemoteChanges() {
