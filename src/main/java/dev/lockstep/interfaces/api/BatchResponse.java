@@ -108,7 +108,7 @@ final class BatchResponse {
 
     private static void send(ByteBuffer part, ApiCall call) throws IOException {
         call.load().endTurn();
-        call.response().getOutputStream().write(part.array(), 0, part.position());
+        call.response().getOutputStream().write(part.array(), part.arrayOffset(), part.position());
         part.clear();
     }
 }
