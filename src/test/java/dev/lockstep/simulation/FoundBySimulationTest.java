@@ -1638,9 +1638,10 @@ final class FoundBySimulationTest {
                 .isEmpty();
     }
 
-    /// A full disk left an ordered directory without a timer, and a halted change of attributes had no reason.
+    /// A full disk left an ordered directory without a timer, a halted change of attributes had no reason, and an
+    /// unread file lost its scan when the node renamed its directory.
     @ParameterizedTest
-    @ValueSource(longs = {22006742, 22006873})
+    @ValueSource(longs = {22006742, 22006873, 71004694})
     void heldChangeHasAReasonAndIsWoken(long seed) {
         assertThat(Simulation.run(Soak.withAnyOptions(seed), snapshots, null).violations())
                 .isEmpty();

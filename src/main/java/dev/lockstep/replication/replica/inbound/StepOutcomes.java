@@ -22,6 +22,7 @@ import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.scan.DirtyPaths;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.observed.FolderRules;
+import dev.lockstep.replication.scan.observed.Observation;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// class.
 public final class StepOutcomes {
     private final FolderIndex index;
+    private final Observation observation;
     private final FolderRules rules;
     private final Backlog backlog;
     private final Scans scans;
@@ -41,6 +43,7 @@ public final class StepOutcomes {
     private final StepRetries retries;
     private final NeededContents needed;
     private long done;
+    private boolean hasMovedDirectory;
 
     public StepOutcomes(
             FolderTrees trees,
@@ -50,6 +53,7 @@ public final class StepOutcomes {
             StepRetries retries,
             NeededContents needed) {
         this.index = trees.index();
+        this.observation = trees.observation();
         this.rules = trees.disk().rules();
         this.backlog = trees.backlog();
         this.scans = scans;
@@ -93,7 +97,9 @@ public final class StepOutcomes {
                     backlog.outgoing().finished(item.inode());
                 }
                 if (step instanceof Step.Move || step instanceof Step.Exchange) {
-                    rereadIfJustPlaced(((Step.OnItem) step).item());
+                    Item moved = ((Step.OnItem) step).item();
+                    rereadIfJustPlaced(moved);
+                    hasMovedDirectory |= moved.content().isDirectory() || step instanceof Step.Exchange;
                 }
                 if (step instanceof Step.Replace(Item item, Entry _, boolean _)) {
                     noteAppend(item.inode());
@@ -125,6 +131,21 @@ public final class StepOutcomes {
             case StepResult.Refused(RelativePath path, String reason) -> failed(key, path, withMissingInodes(reason));
         }
         return false;
+    }
+
+    /// Schedules the unread files again whose directory the plan has renamed, because their scans are waiting
+    /// under the old paths.
+    void endPlan() {
+        if (hasMovedDirectory) {
+            hasMovedDirectory = false;
+            for (Inode file : observation.differing()) {
+                Item item = observation.item(file);
+                RelativePath path = item == null || item.isRead() ? null : observation.path(item.diskName());
+                if (path != null && !scans.isPending(path)) {
+                    scans.now(path);
+                }
+            }
+        }
     }
 
     /// A program may have written to the file in the moment in which it was placed. Only an event shows that, but

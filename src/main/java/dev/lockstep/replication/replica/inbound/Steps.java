@@ -502,6 +502,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
     /// Starts downloading the files that the last reconciliation plan needed, and discards state that is no
     /// longer required.
     public void endPlan() {
+        outcomes.endPlan();
         fetches.start(backlog.handledIndex());
         // While the download queue is full, steps are skipped although they are still needed. Keep their retry
         // state.
