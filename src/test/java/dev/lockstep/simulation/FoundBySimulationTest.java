@@ -1647,6 +1647,15 @@ final class FoundBySimulationTest {
                 .isEmpty();
     }
 
+    /// An edit in an ordered directory went ahead of the file that had replaced its data, and a deleted directory
+    /// whose name another entry had used was never missed.
+    @ParameterizedTest
+    @ValueSource(longs = {81000842, 81001920})
+    void changesFromJustBeforeAKillAreFoundAndOrdered(long seed) {
+        assertThat(Simulation.run(Soak.withAnyOptions(seed), snapshots, null).violations())
+                .isEmpty();
+    }
+
     @Test
     void syncCoversAHardLinkThatIsNotCommittedYet() {
         happens(0.000000, new Happening.Syncs(1));

@@ -1,7 +1,10 @@
 package dev.lockstep.replication.replica;
 
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.naming.AttributeSelection;
+import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.replication.order.BulkWork;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.Differences;
 import dev.lockstep.replication.replica.core.FolderTrees;
@@ -29,6 +32,8 @@ final class Rescans implements TurnTaker {
     private final long everyNanos;
     /// The time of the next full scan; 0 while a full scan is in progress.
     private long nextNanos;
+    /// Until this time, the next full scan waits for the end of bulk work.
+    private long latestNanos;
     private long begunNanos;
     private boolean isFirstDone;
     private boolean wasHalted;
@@ -84,7 +89,10 @@ final class Rescans implements TurnTaker {
                     // replaced the other.
                     .filter(record -> !trees.observation().isDiffering(record.inode()))
                     .filter(record -> !record.equals(trees.index().at(record.diskName())))
-                    .forEach(record -> trees.observation().miss(record.inode()));
+                    .forEach(
+                            differences.isAfterPowerLoss()
+                                    ? record -> trees.observation().miss(record.inode())
+                                    : this::restoreName);
             backlog.found(page.in(trees.agreed()::orderedKey));
             if (page.isLast()) {
                 ended.run();
@@ -92,6 +100,17 @@ final class Rescans implements TurnTaker {
                 continueComparison(differences, ended);
             }
         });
+    }
+
+    /// A scan finds index records by name, so it would never notice that this directory is missing.
+    private void restoreName(IndexRecord record) {
+        RelativePath path = trees.index().path(record);
+        if (path != null
+                && record.equals(trees.index().record(record.inode()))
+                && trees.index().at(record.diskName()) == null) {
+            trees.index().put(record);
+            scans.now(path);
+        }
     }
 
     /// Returns whether the first full scan has finished, and no comparison with the catalog is in progress.
@@ -109,7 +128,7 @@ final class Rescans implements TurnTaker {
         // The scan skips new files that were read earlier, so it waits until they are committed.
         boolean isWanted =
                 scanned != owners.xattrs().selection() && backlog.outgoing().toPropose() == 0;
-        if (nextNanos != 0 && (nowNanos - nextNanos > 0 || isWanted)) {
+        if (nextNanos != 0 && (nowNanos - (isBusy() ? latestNanos : nextNanos) > 0 || isWanted)) {
             nextNanos = 0;
             scanned = owners.xattrs().selection();
             begunNanos = nowNanos;
@@ -119,9 +138,17 @@ final class Rescans implements TurnTaker {
             isFirstDone = true;
             if (nextNanos == 0) {
                 owners.wereCompared();
-                nextNanos = nowNanos + Math.clamp(REST * (nowNanos - begunNanos), everyNanos, DELAY_MAX * everyNanos);
+                long pauseNanos = Math.clamp(REST * (nowNanos - begunNanos), everyNanos, DELAY_MAX * everyNanos);
+                nextNanos = nowNanos + pauseNanos;
+                latestNanos = nowNanos + Math.min(pauseNanos + everyNanos, DELAY_MAX * everyNanos);
             }
         }
+    }
+
+    /// Beside bulk work a full scan takes many times as long, and replaced files cannot be proposed until it
+    /// ends.
+    private boolean isBusy() {
+        return scans.size() + trees.observation().items() >= BulkWork.CHANGES_MIN;
     }
 
     @Override
@@ -140,6 +167,7 @@ final class Rescans implements TurnTaker {
         boolean isHalted = trees.disk().guard().haltReason() != null;
         if (isHalted && !wasHalted) {
             nextNanos = nowNanos + CONFIRM_AFTER_NANOS;
+            latestNanos = nextNanos;
         }
         backlog.requestPlanIf(wasHalted && !isHalted);
         wasHalted = isHalted;

@@ -45,8 +45,8 @@ public final class Differences {
     /// One batch of differences.
     ///
     /// @param files the differing files that cannot be looked up through a catalog entry
-    /// @param shadowed after a power loss, the index records of files whose name has been taken over by another
-    ///     file
+    /// @param shadowed the index records whose name has been taken over by another file. Except after a power
+    ///     loss, these are only directories whose name has become free again
     public record Page(List<Deferred> entries, List<Inode> files, List<IndexRecord> shadowed, boolean isLast) {
         /// Returns a copy of this page in which each entry is tagged with the ordered directory that contains
         /// it. This is a separate step because only the control loop can look up ordered directories.
@@ -71,6 +71,10 @@ public final class Differences {
         this.isAfterPowerLoss = isAfterPowerLoss;
         this.logIndex = catalog.appliedIndex();
         this.mayHaveSurplus = isAfterPowerLoss;
+    }
+
+    public boolean isAfterPowerLoss() {
+        return isAfterPowerLoss;
     }
 
     /// Continues the comparison until it has found a full page of differences, or has reached the end.
@@ -104,6 +108,10 @@ public final class Differences {
                                     CommitPositions.estimate(entry),
                                     DeferredEntries.Followers.of(entry, record)));
                 }
+            } else if (!isAfterPowerLoss
+                    && record.content().isDirectory()
+                    && index.storedAt(record.diskName()) == null) {
+                page.shadowed().add(record);
             }
         }
         if (some.size() < AT_ONCE) {

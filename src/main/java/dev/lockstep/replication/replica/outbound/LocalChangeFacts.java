@@ -143,6 +143,7 @@ public final class LocalChangeFacts {
         List<PendingChange<Inode>> changes() {
             List<PendingChange<Inode>> all = new ArrayList<>(changes.values());
             all.addAll(events.skipped());
+            all.addAll(OrderedEvents.unobserved(changes.values()));
             return relaxed.apply(all, closed.values(), unscanned);
         }
 

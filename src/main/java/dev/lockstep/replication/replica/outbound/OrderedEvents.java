@@ -20,12 +20,14 @@ import dev.lockstep.replication.scan.UnreadWrites;
 import dev.lockstep.replication.scan.UnscannedFiles;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// A snapshot of the inotify events in ordered directories, matched with the files that they refer to.
@@ -122,6 +124,28 @@ final class OrderedEvents {
         if (!isProposed) {
             finished.computeIfAbsent(directory, _ -> new ArrayList<>()).add(event);
         }
+    }
+
+    /// Returns placeholders for the versions that may have come and gone without an event. An edit that a listing
+    /// has found may point to such a version, so it forms a batch with the later listed files, which substitute
+    /// for it.
+    static List<PendingChange<Inode>> unobserved(Collection<PendingChange<Inode>> changes) {
+        Map<RelativePath, Completion> firstEdits = new TreeMap<>();
+        Map<RelativePath, Completion> lastFiles = new HashMap<>();
+        for (PendingChange<Inode> change : changes) {
+            Completion position = change.span().last();
+            if (change.ordered().isPresent()
+                    && position.isListed()
+                    && change.kind().isFile()) {
+                lastFiles.merge(change.ordered().get(), position, Completion::max);
+                if (change.kind() == ChangeKind.EDIT) {
+                    firstEdits.merge(change.ordered().get(), position, Completion::min);
+                }
+            }
+        }
+        List<PendingChange<Inode>> gaps = new ArrayList<>();
+        firstEdits.forEach((top, first) -> gaps.add(skipped(top, top, first, lastFiles.getOrDefault(top, first))));
+        return gaps;
     }
 
     private static PendingChange<Inode> skipped(RelativePath directory, Event event) {
