@@ -209,6 +209,7 @@ final class CrashIT {
         cluster.node(1).stop();
         Shell.in(area.on(1), "rm -r tree");
         cluster.node(1).cont();
+        cluster.node(1).httpApi().sync(false, SOON);
     }
 
     private void prepare() throws Exception {

@@ -38,6 +38,9 @@ import java.util.stream.Stream;
 /// These steps never change the folder. A change that is left out of one reconciliation plan remains visible on
 /// disk, and a later plan finds it again.
 final class ProposalSteps {
+    /// A deletion of up to this many entries fits into one proposal.
+    private static final int SMALL_DELETION_MAX = 4 * Proposal.GROUP_MAX;
+
     private final Trees trees;
 
     /// Caches the conditions of a [#deletion], which are the same for all entries of a directory.
@@ -135,12 +138,15 @@ final class ProposalSteps {
         boolean freesNames = !deleted.isEmpty() || !moved.isEmpty();
         if (freesNames && (isPartial || !trees.undecided().isEmpty())) {
             steps.addAll(independent);
-            if ((isPartial || deleted.size() > Proposal.GROUP_MAX) && moved.isEmpty()) {
+            boolean isLarge = isPartial || deleted.size() > SMALL_DELETION_MAX;
+            if (isLarge && moved.isEmpty()) {
                 created.removeIf(item -> trees.index().at(item.diskName()) != null);
                 create(steps);
                 steps.addAll(edited);
             }
+            // The files of a small tree wait for their directory, so that other nodes can remove the tree at once.
             deleted.stream()
+                    .filter(one -> isLarge || goneAbove(one).findAny().isEmpty())
                     .filter(one -> isIndependent(one, isPartial))
                     .forEach(one -> steps.add(propose(deletion(one))));
             return steps;
