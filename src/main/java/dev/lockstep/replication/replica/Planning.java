@@ -68,6 +68,7 @@ final class Planning implements TurnTaker {
                 backlog.isPlanDue() && begunNanos - nextNanos >= 0 && !(prepareRepair(begunNanos) && plan(begunNanos));
         if (hasMatchedFiles) {
             // Propose the edits at once. The next scan may find more replaced files, which would postpone them again.
+            nextNanos = begunNanos;
             isHeldUp = !(prepareRepair(begunNanos) && plan(clock.getAsLong()));
             hasMatchedFiles = false;
         }
@@ -106,6 +107,7 @@ final class Planning implements TurnTaker {
         Reconciler.Plan plan =
                 trees.catalog().walk(view -> view.appliedIndex() > backlog.handledIndex() ? null : plan(view));
         if (plan == null) {
+            backlog.postponePlan();
             return false;
         }
 

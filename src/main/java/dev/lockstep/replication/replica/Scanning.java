@@ -71,6 +71,7 @@ final class Scanning implements TurnTaker {
     private long stalledNanos;
     private long setAsideNanos;
     private boolean mustFinishWalk;
+    private boolean hasYielded;
 
     Scanning(
             Hints hints,
@@ -106,7 +107,13 @@ final class Scanning implements TurnTaker {
         if (untilRetry(nowNanos) == 0) {
             memory.retryBlocked();
         }
-        backlog.requestPlanIf(scans.step(capacity()));
+        boolean isLong = scans.size() > observation.bounds().sliceMax();
+        if (isLong) {
+            proposals.send();
+        }
+        // During a long scan the next commit would arrive, and postpone the plan again.
+        hasYielded = backlog.isPlanPostponed() && !hasYielded && isLong;
+        backlog.requestPlanIf(!hasYielded && scans.step(capacity()));
         plansSeen = backlog.plans();
 
         fullNanos = memory.isAbove(Watermark.FULL) ? OptionalLong.of(nowNanos) : OptionalLong.empty();

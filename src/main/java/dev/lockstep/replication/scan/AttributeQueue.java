@@ -63,13 +63,12 @@ final class AttributeQueue {
         newestPaths = 0;
     }
 
-    /// Removes the oldest paths, passes each to `taken` with a lower bound of its sequence number, and returns
-    /// their number.
-    int takeSlice(ObjLongConsumer<RelativePath> taken) {
+    /// Removes the oldest paths, and passes each to `taken` with a lower bound of its sequence number.
+    void takeSlice(ObjLongConsumer<RelativePath> taken) {
         if (size > 0 && slices.isEmpty()) {
             endSlice();
         }
-        int before = size;
+
         for (Map.Entry<Long, Bytes> slice : slices.after(null, 1)) {
             slices.remove(slice.getKey());
             oldestSequence = slice.getKey() + 1;
@@ -82,7 +81,6 @@ final class AttributeQueue {
                 }
             }
         }
-        return before - size;
     }
 
     /// Returns a lower bound of the sequence numbers in the subtree, or [Long#MAX_VALUE] if it has no queued

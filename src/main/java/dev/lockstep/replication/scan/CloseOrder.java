@@ -868,10 +868,15 @@ public final class CloseOrder {
 
     public UnscannedFiles unscanned() {
         long nowNanos = clock.getAsLong();
+        long oldestNanos = queue.onHeap()
+                .findFirst()
+                .filter(queue::isBulk)
+                .map(Queued::sinceNanos)
+                .orElse(nowNanos);
         return new UnscannedFiles(
                 queue,
                 walk,
-                progress.update(walk, queue.size() + closed.size(), nowNanos),
+                progress.update(walk, queue.size() + closed.size(), oldestNanos, nowNanos),
                 observation.isOverfull(),
                 nowNanos);
     }

@@ -22,14 +22,15 @@ final class ScanProgress {
     /// Returns the current state of the scan.
     ///
     /// @param files the number of files that are waiting to be read or proposed
-    UnscannedFiles.Progress update(Walk walk, int files, long nowNanos) {
+    /// @param oldestNanos the time since which the next file to read has been waiting
+    UnscannedFiles.Progress update(Walk walk, int files, long oldestNanos, long nowNanos) {
         boolean isWalking = walk.isUnderWay();
         findingUntilNanos = isWalking ? findingUntilNanos : OptionalLong.empty();
         walkingSinceNanos = since(walkingSinceNanos, isWalking && walk.isAfterEvent(), nowNanos);
         boolean isWalkLong = hasLasted(walkingSinceNanos, nowNanos);
         // A bulk copy remains one until nearly all of its files are committed.
-        busySinceNanos =
-                since(busySinceNanos, files >= BulkWork.CHANGES_MIN / (busySinceNanos.isPresent() ? 8 : 1), nowNanos);
+        busySinceNanos = since(
+                busySinceNanos, files >= BulkWork.CHANGES_MIN / (busySinceNanos.isPresent() ? 8 : 1), oldestNanos);
         return new UnscannedFiles.Progress(
                 findingUntilNanos.isPresent(),
                 findingUntilNanos.isPresent() && findingUntilNanos.getAsLong() - nowNanos > 0,
@@ -37,8 +38,8 @@ final class ScanProgress {
                 isWalkLong || hasLasted(busySinceNanos, nowNanos));
     }
 
-    private static OptionalLong since(OptionalLong before, boolean isSo, long nowNanos) {
-        return isSo ? OptionalLong.of(before.orElse(nowNanos)) : OptionalLong.empty();
+    private static OptionalLong since(OptionalLong before, boolean isSo, long firstNanos) {
+        return isSo ? OptionalLong.of(before.orElse(firstNanos)) : OptionalLong.empty();
     }
 
     private static boolean hasLasted(OptionalLong sinceNanos, long nowNanos) {

@@ -415,7 +415,7 @@ public final class Scans {
         begun.clear();
         boolean isAny = compareHurried();
         if (capacity.compareTo(Capacity.CROWDED) <= 0) {
-            isAny |= compareDue();
+            isAny |= compareAllDue();
             isAny |= walk();
             isAny |= !memory.isAbove(readingMark())
                     && compareClosed(order.takeNext(AT_ONCE, capacity == Capacity.CROWDED), false);
@@ -486,10 +486,23 @@ public final class Scans {
         return order.confirm(lastSequence) || isAny;
     }
 
-    private boolean compareDue() {
+    /// Due paths get more of a turn than queued files. Until all are compared, a renamed file may still turn up,
+    /// so a file that has replaced another one cannot be proposed.
+    private boolean compareAllDue() {
         long nowNanos = clock.getAsLong();
-        int changed = attributes.takeSlice((path, sequence) -> dirty.now(path, sequence, nowNanos, Use.NONE));
-        List<DirtyPaths.DirtyPath> due = dirty.take(nowNanos, AT_ONCE + changed);
+        attributes.takeSlice((path, sequence) -> dirty.now(path, sequence, nowNanos, Use.NONE));
+        int left = Math.min(dirty.size(), HINTS_AT_ONCE);
+        boolean isAny = false;
+        for (;
+                left > 0 && (!isAny || clock.getAsLong() - nowNanos < BULK_STEP_NANOS_MAX) && compareDue(nowNanos);
+                left -= AT_ONCE) {
+            isAny = true;
+        }
+        return isAny;
+    }
+
+    private boolean compareDue(long nowNanos) {
+        List<DirtyPaths.DirtyPath> due = dirty.take(nowNanos, AT_ONCE);
         for (DirtyPaths.DirtyPath one : due) {
             boolean isWritten = one.use().isWritten();
             if (!awaited.contains(one.path(), one.sequence())
@@ -539,9 +552,13 @@ public final class Scans {
     }
 
     private boolean compareClosed(List<ScanQueue.Queued> files, boolean areAhead) {
+        long begunNanos = clock.getAsLong();
         for (ScanQueue.Queued file : files) {
             if (!memory.isAbove(areAhead ? Watermark.HIGH : readingMark())) {
                 compareQueued(file, areAhead);
+            }
+            if (clock.getAsLong() - begunNanos > 2 * BULK_STEP_NANOS_MAX) {
+                break;
             }
         }
         return !files.isEmpty();

@@ -49,7 +49,8 @@ public final class UnscannedFiles {
                 || (file.closing().isListed() && progress.isWalkLong() && !file.isReadAhead())) {
             return Pace.IN_BULK_COPY;
         }
-        return progress.isBulkCopy() ? Pace.BESIDE_BULK_COPY : Pace.USUAL;
+        boolean isOverdue = file.isReadAhead() && nowNanos - file.sinceNanos() >= OrderRules.OVERTAKE_AFTER_NANOS;
+        return progress.isBulkCopy() || isOverdue ? Pace.BESIDE_BULK_COPY : Pace.USUAL;
     }
 
     /// Returns whether the directory or a subdirectory has an unscanned file that may have been completed before

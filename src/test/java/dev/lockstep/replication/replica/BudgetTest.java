@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Gatherers;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
@@ -98,6 +99,26 @@ final class BudgetTest {
 
         assertCommitted(MEDIUM_BYTES);
         work.assertWithin(new Work(7.5, 6.5, 1.0, 1.0));
+    }
+
+    @Test
+    void editsAreNotComparedAgainWhileTheyAwaitTheirOutcome() throws IOException {
+        write(SMALL_BYTES / 2);
+        solo.awaitSettled();
+        write(SMALL_BYTES);
+        CompletableFuture<Void> majority = solo.holdProposals();
+
+        Work work = count(() -> {
+            hint(Hint.Cause.CLOSED);
+            for (int i = 0; i < 10; i++) {
+                solo.pass(Duration.ofMillis(10));
+                solo.peerCreates("other" + i, "text");
+            }
+            majority.complete(null);
+        });
+
+        assertCommitted(SMALL_BYTES);
+        work.assertWithin(new Work(12.0, 5.0, 4.5, 1.0));
     }
 
     @Test

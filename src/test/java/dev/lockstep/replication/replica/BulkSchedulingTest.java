@@ -13,6 +13,7 @@ import dev.lockstep.replication.watch.Hint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -164,6 +165,85 @@ final class BulkSchedulingTest {
         solo.awaitSettled();
 
         assertThat(solo.files()).containsOnlyKeys(NOTE, paths.getLast()).containsValue("mine");
+    }
+
+    /// Other nodes wait only a moment for the deletion of a directory before they remove its files one by one.
+    @Test
+    void smallTreeIsDeletedInOneCommitAlthoughAProposalIsPending() throws IOException {
+        paths = paths.subList(0, 100);
+        for (String path : paths) {
+            write(path, path);
+        }
+
+        solo.start();
+        int proposals = solo.proposals();
+        CompletableFuture<Void> majority = solo.holdProposals();
+        CompletableFuture<Void> events = new CompletableFuture<>();
+        solo.drain = () -> events;
+
+        try (Stream<Path> tree = Files.walk(solo.folder.resolve("site/tree"))) {
+            for (Path one : tree.toList().reversed()) {
+                Files.delete(one);
+                solo.replica()
+                        .hint(new Hint.Dirty(
+                                RelativePath.of(solo.folder.relativize(one).toString()), Hint.Cause.DELETED));
+            }
+        }
+        solo.pass(Duration.ofSeconds(1));
+        Files.createDirectory(solo.folder.resolve("other"));
+        solo.replica().hint(new Hint.DirtySubtree(RelativePath.of("other")));
+        solo.pass(Duration.ofSeconds(1));
+        events.complete(null);
+        solo.pass(Duration.ofSeconds(1));
+        majority.complete(null);
+        solo.barrier(false);
+
+        assertThat(solo.proposals() - proposals)
+                .as("the new directory and the deletion")
+                .isEqualTo(2);
+    }
+
+    @Test
+    void filesThatReplaceOthersAreProposedBeforeAllAreRead() throws IOException {
+        paths = paths.subList(0, 1500);
+        for (String path : paths) {
+            write(path, "old");
+        }
+        solo.start();
+        int proposals = solo.proposals();
+        for (String path : paths) {
+            save(path + ".new");
+            Files.move(solo.folder.resolve(path + ".new"), solo.folder.resolve(path), StandardCopyOption.ATOMIC_MOVE);
+            solo.replica().hint(new Hint.Moved(RelativePath.of(path + ".new"), RelativePath.of(path)));
+        }
+
+        AtomicInteger turns = new AtomicInteger();
+        solo.aroundTurn = turn -> {
+            turns.addAndGet(solo.proposals() == proposals ? 1 : 0);
+            turn.run();
+            solo.spend(Duration.ofMillis(150));
+        };
+        solo.until(() -> solo.proposals() > proposals);
+
+        assertThat(turns).as("turns, each of which reads 256 files").hasValueLessThan(4);
+    }
+
+    @Test
+    void periodicScanWaitsForBulkWorkButOnlyForOneMorePause() throws IOException {
+        write(".git/HEAD", "");
+        solo.thresholds = new FolderReplica.Thresholds(64, Duration.ofSeconds(5), 8192, 16 << 20);
+        solo.start();
+        write(NOTE, "no event");
+        // Without a flush of the events, the changes in an ordered directory stay pending.
+        solo.drain = CompletableFuture::new;
+        for (int i = 0; i < BulkWork.CHANGES_MIN; i++) {
+            save(".git/" + i);
+        }
+
+        solo.pass(Duration.ofSeconds(9));
+        assertThat(solo.entry(NOTE).content()).isEqualTo(SoloFolder.file("old"));
+        solo.pass(Duration.ofSeconds(6));
+        assertThat(solo.entry(NOTE).content()).isEqualTo(SoloFolder.file("no event"));
     }
 
     private void startWithTree() throws IOException {

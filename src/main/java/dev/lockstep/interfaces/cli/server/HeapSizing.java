@@ -104,9 +104,12 @@ final class HeapSizing {
 
     private void grow(MemoryPoolMXBean old) {
         isInBurst = true;
-        // The JVM accepts a size only as a ratio to the live data, so a first collection has to measure that data.
-        System.gc();
-        collect(Math.clamp(100 - Math.ceilDiv(100 * liveBytes(old), BURST_OLD_BYTES), 0, 99), 100);
+        // The JVM accepts a size only as a ratio to the live data. Measuring it needs another full
+        // collection, which is skipped if the old generation has little garbage.
+        if (old.getUsage().getUsed() > liveBytes(old) / 2 * 3) {
+            System.gc();
+        }
+        collect(Math.clamp(100 - Math.ceilDiv(100 * old.getUsage().getUsed(), BURST_OLD_BYTES), 0, 99), 100);
     }
 
     private static void limitGarbage(MemoryPoolMXBean old) {

@@ -59,6 +59,7 @@ public final class Backlog {
 
     private boolean isComparisonDue;
     private boolean isPlanDue;
+    private boolean isPlanPostponed;
     private long plans;
     private volatile long handledIndex;
 
@@ -151,9 +152,9 @@ public final class Backlog {
         }
     }
 
-    /// Removes a file's catalog entry from reconciliation while this node is proposing the deletion of the file.
+    /// Removes a file's catalog entry from reconciliation while this node is proposing a change of the file.
     /// Does nothing if a commit has changed the entry and is not in the folder yet.
-    public void deleting(IndexRecord file) {
+    public void proposing(IndexRecord file) {
         if (incoming.since(file.id()) == null) {
             incoming.finished(file.id());
         }
@@ -353,7 +354,7 @@ public final class Backlog {
                         && observation.at(record.diskName()) == null) {
                     outgoing.postponeMissing(file);
                     if (isFull || isLong) {
-                        deleting(record);
+                        proposing(record);
                     }
                 }
             }
@@ -366,6 +367,15 @@ public final class Backlog {
 
     public void requestPlanIf(boolean isDue) {
         isPlanDue |= isDue;
+    }
+
+    /// Records that a plan was due, but had to wait for a commit in the control loop's task queue.
+    public void postponePlan() {
+        isPlanPostponed = true;
+    }
+
+    public boolean isPlanPostponed() {
+        return isPlanPostponed;
     }
 
     public boolean isPlanDue() {
@@ -386,6 +396,7 @@ public final class Backlog {
         incoming.compared(left.entries());
         queue.planned();
         isPlanDue = false;
+        isPlanPostponed = false;
     }
 
     // --- progress ---

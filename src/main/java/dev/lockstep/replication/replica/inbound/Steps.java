@@ -45,9 +45,9 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
     /// One plan writes at most this fraction of the entries that the backlog keeps in memory.
     private static final int PLANS_PER_WINDOW = 6;
     /// On a slow disk or a busy machine, a plan also stops writing after this time.
-    private static final long WRITING_NANOS_MAX = 400_000_000L;
+    private static final long WRITING_NANOS_MAX = 300_000_000L;
     /// The time limit applies only after this many writes, so that a plan is always worth its cost.
-    private static final int WRITES_MIN = 256;
+    private static final int WRITES_MIN = 64;
 
     private final FolderIndex index;
     private final Observation observation;

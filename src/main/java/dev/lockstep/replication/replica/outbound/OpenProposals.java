@@ -190,6 +190,16 @@ public final class OpenProposals implements TurnTaker {
                 || (undecided.size() > 0 && contents.small().isFilling());
     }
 
+    /// Sends queued changes as far as the cluster has room for them.
+    public void send() {
+        while (!queued.isEmpty()
+                && proposer.hasRoom()
+                && (queued.hasOvertaken()
+                        || !proposer.isSaturatedBy(sent.changes().count()))) {
+            sent.send(queued.nextBatch(proposer.fittingBytes(), proposer.changesMax()));
+        }
+    }
+
     @Override
     public void step(long nowNanos) {
         boolean isAllPlanned = !backlog.isPlanDue()
@@ -198,12 +208,7 @@ public final class OpenProposals implements TurnTaker {
         if (!queued.isEmpty() || !sent.isEmpty() || isAnyEarlier() || copies.isAwaitingSession()) {
             proposer.openSession(earlier::usedSession);
         }
-        while (!queued.isEmpty()
-                && proposer.hasRoom()
-                && (queued.hasOvertaken()
-                        || !proposer.isSaturatedBy(sent.changes().count()))) {
-            sent.send(queued.nextBatch(proposer.fittingBytes(), proposer.changesMax()));
-        }
+        send();
         if (isAllPlanned && queued.isEmpty()) {
             contents.small().clear();
         }

@@ -50,7 +50,7 @@ final class QueuedChanges {
         boolean isSave = facts.size() == 1
                 && facts.getFirst().kind().isFile()
                 && facts.getFirst().pace() != PendingChange.Pace.IN_BULK_COPY
-                && undecided.size() > RECORDS_MAX
+                && (undecided.size() > RECORDS_MAX || facts.getFirst().pace() == PendingChange.Pace.BESIDE_BULK_COPY)
                 && proposalsAhead < AHEAD_MAX;
         while (isSave && !ready.isEmpty() && mayOvertake(facts.getFirst(), ready.getLast())) {
             overtaken.addFirst(ready.removeLast());

@@ -6,7 +6,6 @@ import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Outcome;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.IndexRecord;
-import dev.lockstep.disk.index.ProposalRecord;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
@@ -93,8 +92,8 @@ final class UndecidedChanges {
     void open(List<Step.ProposedChange> group) {
         for (Step.ProposedChange proposed : group) {
             backlog.outgoing().proposed(proposed.agreed());
-            if (Outcomes.kind(proposed.change()) == ProposalRecord.Effect.DELETE) {
-                proposed.agreed().forEach(backlog::deleting);
+            if (!Lineup.isMove(proposed)) {
+                proposed.agreed().forEach(backlog::proposing);
             }
         }
         pending += group.size();
