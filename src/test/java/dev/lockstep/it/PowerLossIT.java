@@ -187,7 +187,8 @@ final class PowerLossIT {
                     boolean isOfKnownFile = cluster.nodes().stream().anyMatch(one -> name.startsWith(one.id()))
                             && torn.stream().noneMatch(one -> name.equals(one) || name.startsWith(one + " "));
                     if (version.isEmpty() && isOfKnownFile && !isLeftByItsWriter(node, file)) {
-                        wrong.add("nobody wrote the " + Files.size(file) + " bytes in " + name);
+                        wrong.add("nobody wrote the " + Files.size(file) + " bytes in " + name + ": "
+                                + node.httpApi().history(name));
                     }
                 }
             }
@@ -231,7 +232,14 @@ final class PowerLossIT {
         if (name.contains(" ") || (Files.size(file) > 0 && !everTorn.contains(name))) {
             return false;
         }
-        JsonNode current = node.httpApi().history(name).get("revisions").get(0);
+        // The newest record may be that of the complete version, which the repair has reverted.
+        JsonNode current = node.httpApi()
+                .history(name)
+                .get("revisions")
+                .valueStream()
+                .filter(line -> line.get("current").asBoolean())
+                .findFirst()
+                .orElseThrow();
         return name.startsWith(current.get("node").asString() + "-")
                 && current.get("digest").asString().endsWith(Sha256.of(file));
     }
