@@ -1625,6 +1625,7 @@ final class FoundBySimulationTest {
         "REPOSITORY, 61",
         "REPOSITORY, 157",
         "REPOSITORY, 265",
+        "REPOSITORY, 83000289",
         "STORE, 20",
         "STORE, 91",
         "STORE, 191",

@@ -68,6 +68,9 @@ final class Scanning implements TurnTaker {
     /// The time of the last step, if the memory was full after it.
     private OptionalLong fullNanos = OptionalLong.empty();
 
+    private boolean isPutBackDue;
+    private int putBackAtSize = -1;
+    private long putBackNanos;
     private long stalledNanos;
     private long setAsideNanos;
     private boolean mustFinishWalk;
@@ -126,6 +129,7 @@ final class Scanning implements TurnTaker {
     }
 
     private void relax() {
+        isPutBackDue = false;
         plansBefore = backlog.plans();
         if (fullNanos.isPresent() || observation.isComplete()) {
             stalledNanos = 0;
@@ -149,8 +153,17 @@ final class Scanning implements TurnTaker {
         if (!isProgressing() && !isPlanAwaited) {
             resolveStall(nowNanos);
         }
-        if (backlog.plans() != plansSeen) {
-            backlog.requestPlanIf(memory.putBackLater(heldFor(cause -> cause == HoldReason.UNSCANNED)));
+        // If the queue has not moved since the last attempt, the same changes were only read again.
+        boolean isRepeated = scans.size() == putBackAtSize && nowNanos - putBackNanos < POLL_NANOS;
+        isPutBackDue |= backlog.plans() != plansSeen;
+        if (isPutBackDue && !isRepeated) {
+            isPutBackDue = false;
+            int size = scans.size();
+            if (memory.putBackLater(heldFor(cause -> cause == HoldReason.UNSCANNED))) {
+                putBackAtSize = size;
+                putBackNanos = nowNanos;
+                backlog.requestPlan();
+            }
         }
     }
 

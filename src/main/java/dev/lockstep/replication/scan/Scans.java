@@ -493,10 +493,9 @@ public final class Scans {
         attributes.takeSlice((path, sequence) -> dirty.now(path, sequence, nowNanos, Use.NONE));
         int left = Math.min(dirty.size(), HINTS_AT_ONCE);
         boolean isAny = false;
-        for (;
-                left > 0 && (!isAny || clock.getAsLong() - nowNanos < BULK_STEP_NANOS_MAX) && compareDue(nowNanos);
-                left -= AT_ONCE) {
+        while (left > 0 && compareDue(nowNanos)) {
             isAny = true;
+            left = clock.getAsLong() - nowNanos < BULK_STEP_NANOS_MAX ? left - AT_ONCE : 0;
         }
         return isAny;
     }
