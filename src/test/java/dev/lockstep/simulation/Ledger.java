@@ -355,7 +355,10 @@ final class Ledger {
     void committed(long logIndex) {
         simulation.proposal(logIndex).ifPresent(proposal -> {
             SimulatedMachine machine = simulation.machineOf(proposal.operation().node());
-            if (machine.sessions().contains(proposal.operation().incarnation())) {
+            if (simulation.databases().isPresent()) {
+                proposal.changes()
+                        .forEach(change -> simulation.databases().orElseThrow().proposed(machine, change));
+            } else if (machine.sessions().contains(proposal.operation().incarnation())) {
                 proposal.changes().forEach(change -> requireNoDamage(machine, change));
             }
         });
@@ -399,13 +402,18 @@ final class Ledger {
     // --- operations of nodes ---
 
     void madeInside(SimulatedMachine machine, SimulatedFolderRoot root, RelativePath path) {
-        if (root.top() == machine.folder()) {
+        if (root.top() == machine.folder() && !isDatabase(path)) {
             simulation.violation("node " + machine.number() + " makes an empty file in the folder: " + path);
         }
     }
 
+    /// A SQLite database is updated in place, which [DatabaseOracle] checks.
+    private static boolean isDatabase(RelativePath path) {
+        return path.equals(DatabaseProgram.MAIN) || path.equals(DatabaseProgram.JOURNAL);
+    }
+
     void writes(SimulatedMachine machine, Inode inode, RelativePath path) {
-        if (isInFolder(machine, inode)) {
+        if (isInFolder(machine, inode) && !isDatabase(path)) {
             simulation.violation("node " + machine.number() + " writes to a file in the folder: " + path);
         }
     }
@@ -599,6 +607,10 @@ final class Ledger {
     boolean wasInFolder(SimulatedMachine machine, Digest digest) {
         return fileCounts.getOrDefault(machine, Map.of()).containsKey(digest)
                 || isWrittenAt(machine, digest)
+                || simulation
+                        .databases()
+                        .filter(all -> all.hasHad(machine, digest))
+                        .isPresent()
                 || holds(machine.folder(), digest);
     }
 

@@ -65,6 +65,12 @@ final class Oracle {
         }
     }
 
+    /// Makes only the checks that do not look at bytes, for a run whose files are images of databases.
+    void judgeNodes() {
+        simulation.machines().forEach(this::requireSettled);
+        simulation.machines().forEach(this::requireNothingLeft);
+    }
+
     private void collectCommitted() {
         for (Commit commit : simulation.log().commits()) {
             if (CommandCodec.decode(commit.command()).orElseThrow() instanceof Command.Propose propose) {

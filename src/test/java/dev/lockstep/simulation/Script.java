@@ -39,6 +39,7 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
             case Happening.Acts acts ->
                 acts.machine() == LoneWriter.MACHINE && !(acts.step() instanceof UserStep.SaveRules);
             case Happening.Locks _,
+                    Happening.UsesDatabase _,
                     Happening.PowerLost _,
                     Happening.DiskFails _,
                     Happening.PowerLostEverywhere _,
@@ -173,6 +174,17 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         ///
         /// @param isKilled whether the wrapper is killed instead of releasing the lock
         record Locks(int machine, long runNanos, boolean isTakeover, boolean isKilled) implements Happening {}
+
+        /// The last member is upgraded to log format 7. Until then, databases are replicated file by file.
+        record Upgraded() implements Happening {}
+
+        /// A [DatabaseProgram] runs.
+        ///
+        /// @param transactions 0 for a program that only reads
+        /// @param isPerRequest whether each transaction has a connection of its own
+        /// @param diesAfterCalls 0 for a program that ends properly
+        record UsesDatabase(int machine, int transactions, int pauseMillis, boolean isPerRequest, int diesAfterCalls)
+                implements Happening {}
 
         /// An administrator's command. If a script contains a command, the nodes also run their
         /// [SimulatedUpkeep].

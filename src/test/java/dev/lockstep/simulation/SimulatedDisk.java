@@ -74,6 +74,10 @@ final class SimulatedDisk {
         /// for writing.
         int handles;
         int writers;
+        /// Whether the node has a write lease, for which a [DatabaseProgram] waits.
+        boolean isLeased;
+        boolean isLockedByNode;
+        boolean isLockedByProgram;
         /// The number of times that the file has been opened for writing.
         int opened;
         /// Whether a program has renamed the file or changed its attributes since the file was last synced.

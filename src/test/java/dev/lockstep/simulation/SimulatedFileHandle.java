@@ -22,6 +22,8 @@ final class SimulatedFileHandle implements FileHandle {
     private boolean isRaced;
     private boolean isClosed;
     private int opened;
+    private boolean hasWriteLease;
+    private boolean hasLock;
 
     SimulatedFileHandle(
             DiskProcess process,
@@ -190,6 +192,22 @@ final class SimulatedFileHandle implements FileHandle {
     }
 
     @Override
+    public boolean tryToHoldOffAll() {
+        process.looks("lease", path);
+        hasWriteLease = isLeased() && dentry.inode.handles == 1;
+        dentry.inode.isLeased |= hasWriteLease;
+        return hasWriteLease || !isLeased();
+    }
+
+    @Override
+    public boolean tryLock(long offset, long bytes, boolean isExclusive) {
+        process.looks("lock", path);
+        hasLock = !dentry.inode.isLockedByProgram;
+        dentry.inode.isLockedByNode |= hasLock;
+        return hasLock;
+    }
+
+    @Override
     public boolean isLeased() {
         return process.node().map(node -> node.machine().hasLeases()).orElse(true);
     }
@@ -205,6 +223,8 @@ final class SimulatedFileHandle implements FileHandle {
     public void close() {
         if (!isClosed) {
             isClosed = true;
+            dentry.inode.isLeased &= !hasWriteLease;
+            dentry.inode.isLockedByNode &= !hasLock;
             process.node().ifPresent(node -> node.closed(this));
             disk.closed(dentry, isWriting);
         }

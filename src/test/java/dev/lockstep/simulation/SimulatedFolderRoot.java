@@ -149,6 +149,9 @@ final class SimulatedFolderRoot implements FolderRoot {
     private SimulatedDisk.Dentry regular(RelativePath path) throws FolderException {
         process.looks("open", path);
         SimulatedDisk.Dentry dentry = disk.existing(top, path, "open");
+        if (dentry.inode.isLeased) {
+            throw FolderException.of(Errno.TRY_AGAIN, "open", path);
+        }
         switch (dentry.inode.kind) {
             case FILE -> {}
             case DIRECTORY -> throw FolderException.of(Errno.IS_DIRECTORY, "open", path);

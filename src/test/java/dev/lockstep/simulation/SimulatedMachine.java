@@ -240,6 +240,7 @@ final class SimulatedMachine implements InstantSource {
     void losePower() {
         Ledger.BeforeLoss before = simulation.ledger().beforeLoss(this);
         user.losePower();
+        simulation.databases().ifPresent(all -> all.losePower(this));
         indexStore.losePower(powerRandom);
         catalogStore.losePower(powerRandom);
         List<DurabilityModel.Damaged> damaged = disk.losePower(powerRandom);

@@ -162,7 +162,8 @@ final class SimulatedProcess implements DiskProcess {
                         machine.sessions().add(proposal.operation().incarnation());
                     }
                     return CommandCodec.encode(new Command.Propose(proposal));
-                });
+                },
+                simulation::isUpgraded);
         return new FolderReplica(
                 machine.isWitness() ? stores.ofWitness() : stores,
                 link,
@@ -447,6 +448,7 @@ final class SimulatedProcess implements DiskProcess {
             throw new ProcessKilled(this);
         }
         machine.user().actBetweenOperations();
+        simulation.databases().ifPresent(all -> all.betweenOperations(machine));
         ledger().goesOn(machine);
         operations++;
         if (operations > diesAtOperation) {

@@ -117,6 +117,11 @@ final class SimulatedTransfer implements PeerContents, PeerLink {
         return answer;
     }
 
+    @Override
+    public CompletableFuture<?> probe(NodeId peer) {
+        return transfer.probe(peer);
+    }
+
     private Stream open(NodeId peer) {
         return SimulatedStream.to(stream -> at(peer, other -> {
             try {

@@ -60,6 +60,7 @@ final class Simulation {
     private final @Nullable Consumer<String> listener;
     private final Set<SimulatedMachine> deaf = new HashSet<>();
     private int unawareNodes;
+    private boolean isUpgraded;
     private boolean isSplit;
     private boolean isFoul;
     private boolean isSound;
@@ -70,6 +71,7 @@ final class Simulation {
     private @Nullable ErasureOracle erasures;
     private @Nullable RewindOracle rewinds;
     private @Nullable SimulatedLocks locks;
+    private @Nullable DatabaseOracle databases;
     private @Nullable NoConflicts noConflicts;
     private @Nullable RoutineOracle routine;
     private final Set<RelativePath> namedPaths = new HashSet<>();
@@ -91,6 +93,7 @@ final class Simulation {
         this.isOrderCheckedAcrossKill = script.routine().equals(Optional.of(Routine.COPY))
                 && script.lines().stream().anyMatch(line -> line.happening() instanceof Script.Happening.Killed);
         this.listener = listener;
+        this.isUpgraded = !script.has(Script.Happening.Upgraded.class);
         this.hasStreams = script.has(Script.Happening.UsesStreams.class);
         this.lagRandom = new Random(setting.seed() * 31 + 11);
         this.transferRandom = new Random(setting.seed() * 31 + 12);
@@ -186,6 +189,14 @@ final class Simulation {
         return simulation;
     }
 
+    boolean isUpgraded() {
+        return isUpgraded;
+    }
+
+    List<String> violations() {
+        return violations;
+    }
+
     boolean hasStreams() {
         return hasStreams;
     }
@@ -216,6 +227,10 @@ final class Simulation {
     /// Returns whether an administrator has erased every version that has this content.
     boolean isErased(Digest content) {
         return erasures != null && erasures.isErased(content);
+    }
+
+    Optional<DatabaseOracle> databases() {
+        return Optional.ofNullable(databases);
     }
 
     Optional<RewindOracle> rewinds() {
@@ -250,6 +265,7 @@ final class Simulation {
                 .map(one -> new RoutineOracle(this, one, script))
                 .orElse(null);
         locks = script.has(Script.Happening.Locks.class) ? new SimulatedLocks(this, script) : null;
+        databases = script.has(Script.Happening.UsesDatabase.class) ? new DatabaseOracle(this, setting.seed()) : null;
         machines.forEach(SimulatedMachine::start);
         soundnessChanged();
         follower.follow(script.lines().isEmpty() ? 0 : script.lines().getLast().atNanos());
@@ -260,7 +276,10 @@ final class Simulation {
         goOnUntil(time.nowNanos() + Duration.ofMillis(500).toNanos());
         endAllFaults();
         awaitIdle();
-        if (violations.isEmpty()) {
+        if (violations.isEmpty() && databases != null) {
+            new Oracle(this).judgeNodes();
+            databases.judge();
+        } else if (violations.isEmpty()) {
             new Oracle(this).judge();
             follower.judge();
             erasures().ifPresent(ErasureOracle::judge);
@@ -305,7 +324,8 @@ final class Simulation {
         long stillSinceNanos = time.nowNanos();
         // Wait an extra minute in two cases. A node without file leases watches replaced files for a minute. In a
         // run with administrators' commands, the cleanup of unused files in `staged/` takes about as long.
-        Duration stillFor = setting.hasLeases() && operators == null ? STILL_FOR : STILL_FOR.plusMinutes(1);
+        Duration stillFor =
+                setting.hasLeases() && operators == null && databases == null ? STILL_FOR : STILL_FOR.plusMinutes(1);
         long size = log.size();
         int placed = ledger.placed().size();
         while (time.nowNanos() - stillSinceNanos < stillFor.toNanos() && violations.isEmpty()) {
@@ -349,6 +369,7 @@ final class Simulation {
             case Script.Happening.Started(int machine) -> restart(machine(machine));
             case Script.Happening.CutOff(int machine) -> cutOff(machine(machine));
             case Script.Happening.UsesStreams() -> {}
+            case Script.Happening.Upgraded() -> isUpgraded = true;
             case Script.Happening.Healed() -> {
                 isSplit = false;
                 log.heal();
@@ -380,6 +401,8 @@ final class Simulation {
             case Script.Happening.OwnersByNumber() -> owners.agree(new Command.UseOwnerNumbers());
             case Script.Happening.ReplicatesAttributes() -> owners.agree(SimulatedOffices.AGREEMENT);
             case Script.Happening.Locks run -> Objects.requireNonNull(locks).start(run);
+            case Script.Happening.UsesDatabase run ->
+                Objects.requireNonNull(databases).start(run);
             case Script.Happening.Order order ->
                 Objects.requireNonNull(operators).give(order);
         }

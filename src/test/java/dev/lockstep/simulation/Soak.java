@@ -45,6 +45,7 @@ import org.slf4j.LoggerFactory;
 /// - `-Dlockstep.restores=true`: Every seed runs [VmFaults#restoreChangesNothing].
 /// - `-Dlockstep.cutOffWork=true`: Every seed runs [VmFaults#workOutlastsPowerLoss].
 /// - `-Dlockstep.rewinds=true`: Every seed runs a script of [RewindOracle].
+/// - `-Dlockstep.databases=true`: Every seed runs a script of [DatabaseOracle].
 final class Soak {
     private static final boolean HAS_POWER_LOSSES = Boolean.getBoolean("lockstep.powerLosses");
 
@@ -94,6 +95,9 @@ final class Soak {
         String routine = System.getProperty("lockstep.routine");
         if (routine != null) {
             return Routine.valueOf(routine.toUpperCase(Locale.ROOT)).write(seed);
+        }
+        if (Boolean.getBoolean("lockstep.databases")) {
+            return DatabaseOracle.script(seed);
         }
         if (Boolean.getBoolean("lockstep.rewinds")) {
             return RewindOracle.script(seed);

@@ -1,12 +1,15 @@
 package dev.lockstep.cluster.catalog;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.records.CatalogName;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.records.RecordCodec;
@@ -17,6 +20,7 @@ import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.SpillingMap;
 import dev.lockstep.disk.index.SpillingSet;
 import dev.lockstep.disk.index.Workspace;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -169,7 +173,35 @@ public final class CatalogAsOf {
         if (stored == null) {
             throw new IllegalStateException("a record is missing from the journal");
         }
-        return Journal.before(stored).orElse(null);
+        return Journal.before(stored)
+                .map(entry -> now.format() < CommandCodec.DATABASES ? entry : withKeptImage(entry))
+                .orElse(null);
+    }
+
+    /// Replaces an image that [ImageThinning] has removed by the last one before it.
+    private Bytes withKeptImage(Bytes stored) {
+        Entry entry = RecordCodec.entry(stored);
+        List<HistoryRecord> old = new ArrayList<>();
+        if (entry.content() instanceof Content.File
+                && now.records().get(Keys.history(entry.id(), entry.revision())) == null) {
+            new HistoryReader(now.records()).addSuperseded(entry.id(), old);
+        }
+        int next = (int) old.stream()
+                .takeWhile(one -> one.revision().compareTo(entry.revision()) < 0)
+                .count();
+        if (next == 0 || next == old.size() || !old.get(next).isDatabase()) {
+            return stored;
+        }
+        HistoryRecord.State kept = old.get(next - 1).state().orElseThrow();
+        return RecordCodec.encode(new Entry(
+                entry.id(),
+                entry.parent(),
+                entry.name(),
+                kept.content(),
+                entry.attributes().modifiedAt(kept.attributes().mtimeNanos()),
+                kept.contentRevision(),
+                entry.changed(),
+                entry.isConflictCopy()));
     }
 
     /// A view of the catalog's records in which each changed entry has its earlier state and name.

@@ -126,6 +126,14 @@ final class History {
         if (superseded > limits.perEntryMax()) {
             forgetOne(step.entry(), held.isUnfinished());
         }
+        if (provenance.isDatabase()) {
+            List<HistoryRecord> old = new ArrayList<>();
+            new HistoryReader(records).addSuperseded(step.entry(), old);
+            for (HistoryRecord image : ImageThinning.surplus(old, step.by().clockMillis())) {
+                Bytes key = Keys.history(image.entry(), image.revision());
+                forget(key, required(records.get(key)));
+            }
+        }
     }
 
     private void supersede(Entry entry, HistoryCodec.Latest latest, HistoryStep step) {

@@ -2,6 +2,7 @@ package dev.lockstep.cluster.catalog;
 
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Companion;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
@@ -78,6 +79,7 @@ final class Rules {
 
     private Outcome decide(Change change) {
         return switch (change) {
+            case Change.Put put when put.isImage() -> putImage(put);
             case Change.Put put -> put(put);
             case Change.Move(List<Change.Relocation> relocations) -> move(relocations);
             case Change.Delete(EntryId entry, Revision base, EntryPath entryPath) ->
@@ -150,6 +152,24 @@ final class Rules {
         boolean isDirectoryDiscarded = isDiscarded(put, () -> names.destination(put.entryPath()));
         return create(
                 put, isDirectoryDiscarded ? EntryPath.byNames(put.entryPath().path()) : put.entryPath());
+    }
+
+    /// Decides the image of a SQLite database. If it is accepted, the companions that an older release has
+    /// replicated as separate files are deleted in the same step, because they would damage the image.
+    private Outcome putImage(Change.Put put) {
+        Outcome outcome = put(put);
+        if (outcome instanceof Outcome.Accepted(EntryId id, Revision _)
+                && put.content() instanceof Content.File image
+                && image.sizeBytes() > 0) {
+            Entry database = alive(id);
+            for (Name name : Companion.namesBeside(database.name())) {
+                Entry companion = tree.child(new CatalogName(database.parent(), name));
+                if (companion != null && companion.content() instanceof Content.File) {
+                    tree.remove(companion, HistoryRecord.What.DELETED);
+                }
+            }
+        }
+        return outcome;
     }
 
     /// Returns whether new content would end up in a recycle bin or under a temporary name, although the proposer

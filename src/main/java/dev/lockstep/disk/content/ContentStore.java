@@ -117,6 +117,10 @@ public final class ContentStore {
         return growing;
     }
 
+    public DatabaseImages images() {
+        return new DatabaseImages(state, this, reservations);
+    }
+
     public OldContents old() {
         return old;
     }

@@ -14,6 +14,7 @@ import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
@@ -35,7 +36,7 @@ public final class FolderContents {
     private final InlineContents inline;
     private final Map<Digest, ProposedFile> proposed = new ConcurrentHashMap<>();
 
-    private record ProposedFile(RelativePath path, Stamp stamp, Optional<RelativePath> grownAt) {}
+    private record ProposedFile(RelativePath path, Stamp stamp, Optional<RelativePath> grownAt, boolean isImage) {}
 
     /// @param staged the directory with the deleted trees whose files are on their way to the history
     FolderContents(FolderRoot folder, Location staged, FolderIndex index, InlineContents inline) {
@@ -74,14 +75,14 @@ public final class FolderContents {
     @Nullable
     OpenContent openProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
-        return own == null ? null : openAt(folder, own.path(), own.stamp());
+        return own == null || own.isImage() ? null : openAt(folder, own.path(), own.stamp());
     }
 
     /// Like [#openProposed], but also accepts a file that has grown since it was scanned.
     @Nullable
     OpenContent openGrown(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
-        if (own == null) {
+        if (own == null || own.isImage()) {
             return null;
         }
         FileHandle file = folder.openRead(own.path());
@@ -112,7 +113,8 @@ public final class FolderContents {
     /// @param grownAt the path of the previous revision if the file has grown, and empty otherwise. After a
     ///     rename, this path differs from `path`
     public void propose(Digest digest, RelativePath path, Stamp stamp, Optional<RelativePath> grownAt) {
-        proposed.put(digest, new ProposedFile(path, stamp, grownAt));
+        boolean isImage = index.databases().contains(Inode.of(stamp, new DiskName(Inode.ROOT, path.name())));
+        proposed.put(digest, new ProposedFile(path, stamp, grownAt, isImage));
     }
 
     NeighbouringFiles neighbours(ContentStore store) {
@@ -180,7 +182,8 @@ public final class FolderContents {
 
     /// Returns whether, according to the folder index, the file at this path has this digest.
     public boolean isAt(RelativePath path, Digest digest) {
-        return index.byContent(digest, CANDIDATES_MAX).stream().anyMatch(held -> path.equals(index.path(held)));
+        return index.byContent(digest, CANDIDATES_MAX).stream()
+                .anyMatch(held -> path.equals(index.path(held)) && !isLiveDatabase(held));
     }
 
     /// Returns whether, according to the folder index, the local file of this catalog entry has this content.
@@ -254,7 +257,12 @@ public final class FolderContents {
         return at == null ? null : openAt(at.root(), at.path(), held.stamp());
     }
 
+    /// Returns null for a live database, whose bytes may differ from its image. The image therefore counts as
+    /// still needed, which pins it in the staging directory or the history.
     private @Nullable Location locate(IndexRecord held) {
+        if (isLiveDatabase(held)) {
+            return null;
+        }
         RelativePath path = index.path(held);
         if (path != null) {
             return new Location(folder, path, true);
@@ -280,5 +288,9 @@ public final class FolderContents {
         } catch (FolderException gone) {
             return null;
         }
+    }
+
+    boolean isLiveDatabase(IndexRecord file) {
+        return index.databases().contains(file.inode());
     }
 }

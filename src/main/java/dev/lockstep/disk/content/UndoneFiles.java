@@ -46,6 +46,7 @@ public final class UndoneFiles {
             DateTimeFormatter.ofPattern("uuuu-MM-dd_HH.mm.ss", Locale.ROOT).withZone(ZoneId.systemDefault());
 
     private final FolderRoot folder;
+    private final ContentStore contents;
     private final FolderRoot state;
     private final InstantSource clock;
     private final UndoneIndex index;
@@ -74,6 +75,7 @@ public final class UndoneFiles {
     public UndoneFiles(FolderRoot folder, FolderRoot state, ContentStore contents, InstantSource clock)
             throws IOException {
         this.folder = folder;
+        this.contents = contents;
         this.state = state;
         this.clock = clock;
         this.index = new UndoneIndex(state);
@@ -136,13 +138,16 @@ public final class UndoneFiles {
 
     private boolean isAsObserved(Written written) throws IOException {
         Stamp now = folder.stat(written.path());
-        return now != null && now.isUnchangedSince(written.observed().stamp());
+        return contents.inFolder().isLiveDatabase(written.observed())
+                || (now != null && now.isUnchangedSince(written.observed().stamp()));
     }
 
     private boolean copy(Written written) throws IOException {
         switch (written.observed().content()) {
             case Content.File content -> {
-                try (FileHandle from = folder.openRead(written.path())) {
+                try (FileHandle from = contents.inFolder().isLiveDatabase(written.observed())
+                        ? contents.images().open(content)
+                        : folder.openRead(written.path())) {
                     return copy(written, content, from);
                 }
             }

@@ -92,6 +92,17 @@ public interface FileHandle extends EntryPermissions, AutoCloseable {
     /// runs in another container or as another user.
     boolean isLeased();
 
+    /// Takes a write lease, so that a program that opens the file in any mode has to wait until this handle is
+    /// closed.
+    ///
+    /// @return false if the file is open elsewhere; true without a lease if the kernel grants none
+    boolean tryToHoldOffAll() throws FolderException;
+
+    /// Locks a range of bytes until this handle is closed, see "Open file description locks" in fcntl(2).
+    ///
+    /// @return false if a program holds a conflicting lock
+    boolean tryLock(long offset, long bytes, boolean isExclusive) throws FolderException;
+
     /// Whether a program has tried to open the file for writing since [#tryToHoldOffWriters], and is now blocked.
     boolean isAwaited() throws FolderException;
 

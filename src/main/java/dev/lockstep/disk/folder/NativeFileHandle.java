@@ -11,11 +11,13 @@ import dev.lockstep.disk.linux.OpenFlags;
 import dev.lockstep.disk.linux.Scratch;
 import dev.lockstep.disk.linux.ScratchPool;
 import dev.lockstep.disk.linux.SystemCall;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +25,15 @@ import org.jspecify.annotations.Nullable;
 final class NativeFileHandle implements FileHandle {
     private static final long COPY_BYTES_MAX = 64L << 20;
 
+    private static final String LEASING = "manage the kernel lease on";
     private static final int SET_LEASE = 1024;
     private static final int GET_LEASE = 1025;
     private static final int WRITE = 2;
     private static final int WRITE_AND_WAIT = 7;
     private static final long TO_THE_END = 0;
     private static final int LEASE_READ = 0;
+    private static final int SET_LOCK = 37;
+    private static final int LEASE_WRITE = 1;
     private static final int LEASE_NONE = 2;
     private static final int SIGNAL_IO = 29;
 
@@ -147,16 +152,7 @@ final class NativeFileHandle implements FileHandle {
 
     @Override
     public void forgetCached() throws FolderException {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
-            NativeFolderRoot.require(
-                    NativeCalls.call(scratch, SystemCall.FADVISE64, number, 0, 0, DO_NOT_NEED),
-                    "drop cached pages of",
-                    path);
-        } finally {
-            give(scratch);
-        }
+        NativeFolderRoot.require(call(SystemCall.FADVISE64, 0, 0, DO_NOT_NEED), "drop cached pages of", path);
     }
 
     @Override
@@ -220,19 +216,13 @@ final class NativeFileHandle implements FileHandle {
 
     /// Returns the offset of the next data or the next hole at or after `offset`, or `end` if there is none.
     private long seek(int what, long offset, long end) throws FolderException {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
-            long found = NativeCalls.call(scratch, SystemCall.LSEEK, number, offset, what, 0);
-            if (found == -NO_MORE_DATA) {
-                return end;
-            }
-            // If the file system cannot seek to holes, the whole file is treated as data.
-            boolean isUnknown = found < 0 && Errno.of((int) -found) == Errno.UNSUPPORTED;
-            return isUnknown ? (what == SEEK_DATA ? offset : end) : clamped(found, end);
-        } finally {
-            give(scratch);
+        long found = call(SystemCall.LSEEK, offset, what, 0);
+        if (found == -NO_MORE_DATA) {
+            return end;
         }
+        // If the file system cannot seek to holes, the whole file is treated as data.
+        boolean isUnknown = found < 0 && Errno.of((int) -found) == Errno.UNSUPPORTED;
+        return isUnknown ? (what == SEEK_DATA ? offset : end) : clamped(found, end);
     }
 
     private long clamped(long found, long end) throws FolderException {
@@ -306,14 +296,7 @@ final class NativeFileHandle implements FileHandle {
 
     @Override
     public boolean chown(int owner, int group) throws FolderException {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
-            return NativeFolderRoot.isAllowed(
-                    NativeCalls.call(scratch, SystemCall.FCHOWN, number, owner, group, 0), "set owner of", path);
-        } finally {
-            give(scratch);
-        }
+        return NativeFolderRoot.isAllowed(call(SystemCall.FCHOWN, owner, group, 0), "set owner of", path);
     }
 
     @Override
@@ -390,7 +373,8 @@ final class NativeFileHandle implements FileHandle {
     public boolean hasOpenWriters() throws FolderException {
         boolean hasWriters = !tryToHoldOffWriters();
         if (isLeased) {
-            release();
+            NativeFolderRoot.require(call(SystemCall.FCNTL, SET_LEASE, LEASE_NONE, 0), LEASING, path);
+            isLeased = false;
         }
         return hasWriters;
     }
@@ -428,46 +412,36 @@ final class NativeFileHandle implements FileHandle {
     }
 
     private void writeOut(long offset, long bytes, int how) throws FolderException {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
-            NativeFolderRoot.require(
-                    NativeCalls.call(scratch, SystemCall.SYNC_FILE_RANGE, number, offset, bytes, how),
-                    "write out",
-                    path);
-        } finally {
-            give(scratch);
-        }
+        NativeFolderRoot.require(call(SystemCall.SYNC_FILE_RANGE, offset, bytes, how), "write out", path);
     }
 
     private boolean lease() throws FolderException {
         if (isWriting) {
             throw new IllegalStateException("cannot take a lease on a handle that is open for writing: " + path);
         }
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
-            long leased = NativeCalls.call(scratch, SystemCall.FCNTL, number, SET_LEASE, LEASE_READ, 0);
-            if (leased < 0 && Errno.of((int) -leased) == Errno.TRY_AGAIN) {
-                return false;
-            }
-            NativeFolderRoot.require(leased, "manage the kernel lease on", path);
-            return true;
-        } finally {
-            give(scratch);
+        return isGranted(call(SystemCall.FCNTL, SET_LEASE, LEASE_READ, 0), LEASING);
+    }
+
+    @Override
+    public boolean tryToHoldOffAll() throws FolderException {
+        long result = call(SystemCall.FCNTL, SET_LEASE, LEASE_WRITE, 0);
+        boolean isRefused =
+                result < 0 && Set.of(Errno.PERMISSION, Errno.UNSUPPORTED).contains(Errno.of((int) -result));
+        return isRefused || isGranted(result, LEASING);
+    }
+
+    @Override
+    public boolean tryLock(long offset, long bytes, boolean isExclusive) throws FolderException {
+        try (Arena arena = Arena.ofConfined()) {
+            // The fields of struct flock are the type, the start, the length and the process.
+            MemorySegment lock = arena.allocateFrom(ValueLayout.JAVA_LONG, isExclusive ? 1 : 0, offset, bytes, 0);
+            return isGranted(call(SystemCall.FCNTL, SET_LOCK, lock.address(), 0), "lock");
         }
     }
 
-    /// Releases the kernel's lease on the file, see fcntl(2). Closing the handle also releases it.
-    private void release() throws FolderException {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
-            control(scratch, number, SET_LEASE, LEASE_NONE);
-            isLeased = false;
-        } finally {
-            give(scratch);
-        }
+    private boolean isGranted(long result, String operation) throws FolderException {
+        boolean isTaken = result < 0 && Errno.of((int) -result) == Errno.TRY_AGAIN;
+        return !isTaken && NativeFolderRoot.require(result, operation, path) == 0;
     }
 
     @Override
@@ -477,31 +451,20 @@ final class NativeFileHandle implements FileHandle {
 
     @Override
     public boolean isAwaited() throws FolderException {
-        if (!isLeased) {
-            return false;
-        }
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
-            long lease = NativeCalls.call(scratch, SystemCall.FCNTL, number, GET_LEASE, 0, 0);
-            return NativeFolderRoot.require(lease, "manage the kernel lease on", path) != LEASE_READ;
-        } finally {
-            give(scratch);
-        }
-    }
-
-    private void control(Scratch scratch, int number, int command, int argument) throws FolderException {
-        NativeFolderRoot.require(
-                NativeCalls.call(scratch, SystemCall.FCNTL, number, command, argument, 0),
-                "manage the kernel lease on",
-                path);
+        return isLeased
+                && NativeFolderRoot.require(call(SystemCall.FCNTL, GET_LEASE, 0, 0), LEASING, path) != LEASE_READ;
     }
 
     private void act(String operation, SystemCall call, long argument) throws FolderException {
+        NativeFolderRoot.require(call(call, argument, 0, 0), operation, path);
+    }
+
+    /// Makes a system call whose first argument is the descriptor, and returns its result or a negated errno.
+    private long call(SystemCall call, long second, long third, long fourth) {
         int number = descriptor.acquire();
         Scratch scratch = scratches.take();
         try {
-            NativeFolderRoot.require(NativeCalls.call(scratch, call, number, argument), operation, path);
+            return NativeCalls.call(scratch, call, number, second, third, fourth);
         } finally {
             give(scratch);
         }

@@ -61,6 +61,7 @@ public final class FolderIndex implements AutoCloseable {
     private static final int CACHE_PART_BYTES = HeapBudget.INDEX_CACHE.bytes() / 16;
 
     private final IndexStore store;
+    private final DatabaseNotes databases;
     private @Nullable Workspace workspace;
     private final LruCache<Inode, IndexRecord> records =
             new LruCache<>(this::readRecord, 10 * CACHE_PART_BYTES, _ -> Inode.HEAP_BYTES, IndexRecord::heapBytes);
@@ -88,6 +89,7 @@ public final class FolderIndex implements AutoCloseable {
 
     public FolderIndex(IndexStore store) {
         this.store = store;
+        this.databases = new DatabaseNotes(store);
         byte[] count = store.get(RECORD_COUNT);
         if (count == null || count.length < 2 * Long.BYTES) {
             store.scan(new byte[] {BY_INODE}, (key, value) -> {
@@ -141,6 +143,10 @@ public final class FolderIndex implements AutoCloseable {
 
     public ConflictNotes conflicts() {
         return new ConflictNotes(store);
+    }
+
+    public DatabaseNotes databases() {
+        return databases;
     }
 
     public SyncNotes notes() {

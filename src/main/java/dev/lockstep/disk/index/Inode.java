@@ -38,6 +38,11 @@ public record Inode(long device, long number, long birthNanos, long name) implem
         return name == 0 ? this : new Inode(device, number, birthNanos, digest(diskName));
     }
 
+    /// Returns the identity that all hard links of the file share.
+    public Inode withoutName() {
+        return name == 0 ? this : new Inode(device, number, birthNanos, 0);
+    }
+
     /// Hashes a name with FNV-1a, which is good enough to distinguish the few hard links of one file.
     private static long digest(DiskName diskName) {
         long digest =

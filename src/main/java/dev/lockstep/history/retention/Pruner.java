@@ -8,6 +8,7 @@ import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.OldContent;
 import dev.lockstep.disk.content.space.AvailableSpace;
+import dev.lockstep.disk.index.DatabaseNotes;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.Workspace;
 import java.io.IOException;
@@ -65,6 +66,7 @@ final class Pruner implements AvailableSpace.Reclaimer {
     private final Catalog catalog;
     private final ContentStore store;
     private final Workspace workspace;
+    private final DatabaseNotes databases;
     private final PrunedVersions pruned;
     private final Supplier<Retention> configured;
     private final AwaitedContents awaited;
@@ -127,6 +129,7 @@ final class Pruner implements AvailableSpace.Reclaimer {
         this.catalog = catalog;
         this.store = store;
         this.workspace = index.workspace();
+        this.databases = index.databases();
         this.pruned = new PrunedVersions(index.historyNotes());
         this.configured = configured;
         this.awaited = holds.awaited();
@@ -245,6 +248,9 @@ final class Pruner implements AvailableSpace.Reclaimer {
             synchronized (Pruner.this) {
                 boolean keepsAll = isSyncingFailing.getAsBoolean();
                 removeOlderThan(keepsAll ? EVERYTHING.age() : retention.age());
+                if (!keepsAll && !databases.all().isEmpty()) {
+                    removeThinnedImages();
+                }
                 HistorySpace space = new HistorySpace(retention, catalog.read(Catalog.View::largestSize));
                 Retention allowed = space.allowed();
                 Retention kept = keepsAll ? EVERYTHING : allowed;
@@ -259,6 +265,22 @@ final class Pruner implements AvailableSpace.Reclaimer {
                 pruned.save();
                 return hasRemoved;
             }
+        }
+
+        /// Removes the images of SQLite databases whose history records the catalog has thinned out.
+        private void removeThinnedImages() throws IOException {
+            WorthTable worth = catalog.walk(view -> RetentionRank.ofAll(view, clock.millis(), scope));
+            inOrder(
+                    one -> isSettled(one)
+                            && worth.of(one.digest()) == RetentionRank.NONE
+                            && store.images().isImage(one.digest()),
+                    one -> new Evictable(one, true, RetentionRank.NONE),
+                    one -> {
+                        store.old().remove(one.content().digest());
+                        use = use.without(one.content());
+                        hasRemoved = true;
+                        return true;
+                    });
         }
 
         private void removeOlderThan(Duration ageMax) throws IOException {

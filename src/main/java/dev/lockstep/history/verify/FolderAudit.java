@@ -152,7 +152,9 @@ public final class FolderAudit {
             Stamp now = root.stat(path);
             if (now == null) {
                 add(differences, path, "is missing on disk");
-            } else if (!have.content().isDirectory() && !now.isUnchangedSince(have.stamp())) {
+            } else if (!have.content().isDirectory()
+                    && !index.databases().contains(have.inode())
+                    && !now.isUnchangedSince(have.stamp())) {
                 add(differences, path, "was changed on disk");
             }
         } catch (IOException unreadable) {

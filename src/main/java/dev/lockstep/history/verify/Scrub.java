@@ -10,10 +10,12 @@ import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.DatabaseNotes;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.linux.Errno;
+import dev.lockstep.disk.sqlite.DatabaseFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -128,6 +130,8 @@ public final class Scrub implements AutoCloseable {
             IndexRecord held = index.main(one.record().id());
             boolean isRepaired = held == null
                     || (!(held.inode().equals(one.record().inode())
+                                    && held.stamp()
+                                            .isUnchangedSince(one.record().stamp())
                                     && held.revision().equals(one.record().revision()))
                             && !(held.content() instanceof Content.File file
                                     && file.digest().equals(one.damaged())));
@@ -170,6 +174,12 @@ public final class Scrub implements AutoCloseable {
         IndexRecord record = index.record(inode);
         RelativePath path = record == null ? null : index.path(record);
         if (record == null || path == null || !(record.content() instanceof Content.File file)) {
+            return;
+        }
+        DatabaseNotes databases = index.databases();
+        if (databases.contains(inode)
+                && databases.of(inode).proof() != new DatabaseFiles.Stamps(record.stamp(), List.of()).proofOf(file)) {
+            // The main file of this database is not its image.
             return;
         }
         try {

@@ -174,6 +174,10 @@ final class MetricsText {
                         "lockstep_files_without_holder",
                         "Number of files whose data is not stored on any server",
                         status.holders().none()),
+                gauge(
+                        "lockstep_database_lag_seconds",
+                        "Longest time for which a SQLite transaction has waited on this node",
+                        Duration.ofMillis(status.databases().lagMillis())),
                 gauge("lockstep_conflict_copies", "Number of conflict copies in the catalog", status.conflicts()),
                 gauge(
                         "lockstep_loose_places",

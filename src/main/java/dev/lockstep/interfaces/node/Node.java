@@ -417,7 +417,8 @@ public final class Node implements AutoCloseable {
                         .map(NodeStatus.Incoming::of)
                         .toList(),
                 peers(log),
-                verification.selfCheck());
+                verification.selfCheck(),
+                NodeStatus.Databases.of(folder.databases()));
     }
 
     private boolean isInSync(ConsensusStatus log, ReplicaStatus folder) {

@@ -2,6 +2,7 @@ package dev.lockstep.interfaces.node;
 
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
 import dev.lockstep.cluster.members.CatchUp;
 import dev.lockstep.cluster.members.MarkerKeeper;
@@ -79,7 +80,8 @@ record Replication(
                 endpoint.identity().incarnation(start),
                 transfer,
                 log,
-                members.formats()::encode);
+                members.formats()::encode,
+                () -> members.formats().mayPropose(CommandCodec.DATABASES));
         // The replica and the inotify watch need references to each other. The replica therefore gets the
         // watch through a future. This is safe, because neither object calls the other before both have
         // started.
@@ -92,6 +94,7 @@ record Replication(
                 replica::hint,
                 life::fail));
         later.complete(watch);
+        replica.limitDatabases(() -> run.config().tuning().values().databaseRate());
         return new Replication(
                 replica,
                 watch,

@@ -65,6 +65,8 @@ final class OwnReport {
                                 ? ""
                                 : status.noRoom().getFirst().reason())
                 .setChanging(status.changing().size())
+                .setContestedDatabases(status.databases().contested().size())
+                .setDatabaseWarnings(status.databases().warnings().size())
                 .setReach(reach(status))
                 .setMissing(status.missing())
                 .setFolder(status.folder())

@@ -79,6 +79,8 @@ public record Verdict(
         }
         found.addAll(SetupFindings.of(facts));
         found.addAll(StorageFindings.of(facts));
+        facts.those(member -> member.isAnswering() && member.report().getContestedDatabases() > 0)
+                .forEach(member -> found.add(contested(member, facts)));
         facts.those(MemberFacts::hasLoosePlace).forEach(member -> found.add(loose(member, facts)));
         facts.those(MemberFacts::isHalted).forEach(member -> found.add(halted(member, facts)));
         facts.those(member -> member.isRefused()
@@ -96,6 +98,9 @@ public record Verdict(
         if (!all.readers().isEmpty()) {
             also.add(readers(all));
         }
+        facts.those(member -> member.report().getDatabaseWarnings() > 0)
+                .forEach(member -> also.add("A database on " + member.node()
+                        + " is not fully protected. Run lockstep status there for its name."));
         if (facts.conflicts() > 0) {
             also.add(Words.count(facts.conflicts(), "file")
                     + (facts.conflicts() == 1 ? " was" : " were")
@@ -208,6 +213,21 @@ public record Verdict(
     }
 
     // --- members that need attention ---
+
+    private static Finding contested(MemberFacts member, ClusterFacts facts) {
+        Finding draft = new Finding(
+                "stuck",
+                Severity.NOW,
+                "A database was written on " + member.node() + " and on another server.",
+                "The transactions on " + member.node() + " do not reach the other copies of the database.");
+        draft.when = "Act now.";
+        draft.node = member.node();
+        draft.steps.add(new Advice(
+                "Run its application on one server only (see docs/databases.md). To find the database, run:",
+                on(member, facts, "lockstep status"),
+                null));
+        return draft;
+    }
 
     private static Finding loose(MemberFacts member, ClusterFacts facts) {
         Finding draft = new Finding(

@@ -22,6 +22,7 @@ import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.scan.observed.Observation;
+import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -60,6 +61,7 @@ public final class Materializer {
     private final DisplacedFiles takenOut;
 
     private final Appends appends;
+    private final DatabaseSteps databases;
     private final Moves moves;
     private final NewEntries created;
     private final Removals removals;
@@ -79,16 +81,16 @@ public final class Materializer {
     }
 
     public Materializer(
-            FolderIndex index,
-            Observation observation,
-            Owners owners,
+            ObservedFolder folder,
             Locations locations,
             Staging staging,
             DoubtfulFiles doubtful,
-            IgnoredContents ignored) {
-        this.index = index;
-        this.observation = observation;
-        this.owners = owners;
+            IgnoredContents ignored,
+            DatabaseSteps databases) {
+        this.databases = databases;
+        this.index = folder.index();
+        this.observation = folder.observation();
+        this.owners = folder.owners();
         this.locations = locations;
         this.staging = staging;
         this.takenOut = doubtful.takenOut();
@@ -96,7 +98,7 @@ public final class Materializer {
         this.appends = new Appends(index, observation, takenOut.contents(), owners.xattrs(), new HashSet<>());
         this.removals = new Removals(index, observation, staging, doubtful, ignored);
         this.removedTrees = new RemovedTrees(index, observation, locations, staging, removals, takenOut);
-        this.created = new NewEntries(index, observation, owners, locations, staging, ignored);
+        this.created = new NewEntries(index, observation, owners, locations, staging, ignored, databases);
         this.moves = new Moves(index, observation, locations, staging, created::place);
     }
 
@@ -115,15 +117,19 @@ public final class Materializer {
 
     /// Runs a step that changes an existing file or directory.
     public StepResult run(Step.OnItem step) {
-        StepResult result = locations.act(step.item().diskName(), at -> switch (step) {
-            case Step.Replace(Item item, Entry by, boolean isGrown) -> replace(item, by, isGrown, at);
-            case Step.Resume(Item item, Optional<Entry> current) -> appends.resume(item, current, at);
-            case Step.Move(Item item, DiskName to) -> moves.move(item, to, at);
-            case Step.SetAside(Item item, Inode directory) -> moves.setAside(item, directory, at);
-            case Step.Exchange exchange -> moves.exchange(exchange, at);
-            case Step.SetAttributes(Item item, Attributes to) -> setAttributes(item, to, at);
-            case Step.Remove(Item item) -> removals.remove(item, at);
-        });
+        StepResult result = locations.act(
+                step.item().diskName(),
+                at -> databases.run(step, at) instanceof StepResult ofDatabase
+                        ? ofDatabase
+                        : switch (step) {
+                            case Step.Replace(Item item, Entry by, boolean isGrown) -> replace(item, by, isGrown, at);
+                            case Step.Resume(Item item, Optional<Entry> current) -> appends.resume(item, current, at);
+                            case Step.Move(Item item, DiskName to) -> moves.move(item, to, at);
+                            case Step.SetAside(Item item, Inode directory) -> moves.setAside(item, directory, at);
+                            case Step.Exchange exchange -> moves.exchange(exchange, at);
+                            case Step.SetAttributes(Item item, Attributes to) -> setAttributes(item, to, at);
+                            case Step.Remove(Item item) -> removals.remove(item, at);
+                        });
         if (result instanceof StepResult.Changed) {
             moves.missIfGone(step.item().inode());
         }
@@ -186,6 +192,7 @@ public final class Materializer {
         if (staged == null) {
             return created.missing(by, at);
         }
+        databases.arriving(by, staged, at);
         Location out = staged.at();
         IndexRecord record = NewEntries.record(by, item.diskName(), staged.stamp());
         if (!isUnchanged(at.root().stat(at.path()), item)) {

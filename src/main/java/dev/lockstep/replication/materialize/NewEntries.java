@@ -47,6 +47,7 @@ public final class NewEntries {
     private final Owners owners;
     private final Locations locations;
     private final Staging staging;
+    private final DatabaseSteps databases;
     private final Materializer.IgnoredContents ignored;
     private final List<NewFile> staged = new ArrayList<>();
     private final Map<Inode, Stamp> directories = new HashMap<>();
@@ -59,7 +60,9 @@ public final class NewEntries {
             Owners owners,
             Locations locations,
             Staging staging,
-            Materializer.IgnoredContents ignored) {
+            Materializer.IgnoredContents ignored,
+            DatabaseSteps databases) {
+        this.databases = databases;
         this.index = index;
         this.observation = observation;
         this.owners = owners;
@@ -109,6 +112,7 @@ public final class NewEntries {
         if (entry.content().inlineBytes() == 0 && at.root().stat(at.path()) != null) {
             return changed(at);
         }
+        databases.removeOrphans(entry.content(), at.path());
         Stamp directory = directories.get(step.to().directory());
         if (directory == null) {
             directory = parentStamp(at);
@@ -122,6 +126,7 @@ public final class NewEntries {
                     ? changed(at)
                     : missing(entry, at);
         }
+        databases.arriving(entry, file, at);
         staged.addLast(new NewFile(step, file, record(entry, step.to(), file.stamp()), at));
         index.putLater(staged.getLast().record());
         return new StepResult.Done();

@@ -163,6 +163,7 @@ public final class RemovedTrees {
         IndexRecord record = visit.record();
         try {
             if (record.isSpare()
+                    || index.databases().contains(record.inode())
                     || observation.isDiffering(record.inode())
                     || record.inode().device() != Inode.ROOT.device()
                     || !Materializer.isUnchanged(at.root().stat(at.path()), Item.of(record))) {

@@ -22,6 +22,9 @@ public sealed interface StepResult {
     ///     peer
     record Missing(Content.File content, RelativePath path, Optional<Staging.Copy> copy) implements StepResult {}
 
+    /// A worker is running the step, or is reading the file first.
+    record Pending() implements StepResult {}
+
     /// A program has the file open for writing.
     record Busy(RelativePath path) implements StepResult {}
 

@@ -31,6 +31,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Collects the changes that users have made in the folder, and orders them so that they cause no name conflicts
 /// in the catalog. A name is freed before it is used again, and a directory is created before the files in it.
@@ -91,6 +92,26 @@ final class ProposalSteps {
         Step.ProposedChange put = new Step.ProposedChange(
                 put(Optional.of(record.id()), base, item, item.hasGrownFrom(record)), List.of(agreed));
         change(record, put);
+    }
+
+    /// Adds the image of a database that has lost a conflict, as an edit of its conflict copy.
+    ///
+    /// @param displaced the winner, if the image takes its place; the conflict copy then gets the winner's
+    ///     content
+    void editFork(IndexRecord record, Item item, Entry copy, @Nullable Entry displaced) {
+        EntryPath beside = trees.entryPath(new DiskName(item.diskName().directory(), copy.name()));
+        Change change = new Change.Put(
+                beside,
+                Optional.of(copy.id()),
+                copy.revision(),
+                displaced == null ? item.content() : displaced.content(),
+                displaced == null ? item.attributes() : displaced.attributes(),
+                Set.of(Change.Mark.DATABASE));
+        if (displaced != null) {
+            change = new Change.Conditional(
+                    List.of(), List.of(put(Optional.of(displaced.id()), displaced.revision(), item, false), change));
+        }
+        change(record, new Step.ProposedChange(change, List.of(item.record(record.id(), Revision.NONE, false))));
     }
 
     private void change(IndexRecord record, Step.ProposedChange change) {
@@ -484,7 +505,9 @@ final class ProposalSteps {
             marks.add(Change.Mark.UNFINISHED);
         }
         EntryPath path = trees.entryPath(item.diskName());
-        if (trees.isGenerated(item, path)) {
+        if (trees.isLiveDatabase(item)) {
+            marks.add(Change.Mark.DATABASE);
+        } else if (trees.isGenerated(item, path)) {
             marks.add(Change.Mark.GENERATED);
         }
         return new Change.Put(path, entry, base, item.content(), item.attributes(), marks);

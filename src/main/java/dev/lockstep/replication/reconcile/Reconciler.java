@@ -2,6 +2,8 @@ package dev.lockstep.replication.reconcile;
 
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Companion;
+import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Revision;
@@ -24,6 +26,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Plans a three-way merge of the catalog (the state that the cluster has agreed on), the folder index (the base:
@@ -63,6 +66,7 @@ public final class Reconciler {
     private final ProposalSteps proposals;
     private final Arrivals arrivals;
     private final Placement placement;
+    private final BiPredicate<Item, Entry> mayDisplace;
     /// The catalog entries that have been matched with a file on disk, and therefore must not be created a second
     /// time.
     private final Set<EntryId> found = new HashSet<>();
@@ -75,10 +79,11 @@ public final class Reconciler {
     /// The missing files that count as deleted although the scan is not complete, see [Scope#due].
     private final Set<Inode> due = new HashSet<>();
 
-    private Reconciler(Trees trees, Arrivals arrivals, Placement placement) {
+    private Reconciler(Trees trees, Arrivals arrivals, Folder folder) {
+        this.mayDisplace = folder.mayDisplace();
         this.trees = trees;
         this.arrivals = arrivals;
-        this.placement = placement;
+        this.placement = folder.placement();
         arrangement = new Arrangement(trees, placement);
         proposals = new ProposalSteps(trees);
     }
@@ -146,6 +151,7 @@ public final class Reconciler {
     /// The inputs of a reconciliation that describe this node's folder.
     ///
     /// @param undecided the files that have a pending proposal
+    /// @param mayDisplace whether a live database that differs from its entry may take its place now
     /// @param path the absolute path of the folder
     public record Folder(
             FolderIndex index,
@@ -153,6 +159,7 @@ public final class Reconciler {
             ProposedFiles undecided,
             GeneratedFiles generated,
             Placement placement,
+            BiPredicate<Item, Entry> mayDisplace,
             Bytes path) {}
 
     /// What the control loop knows about writing an entry to the folder.
@@ -177,8 +184,8 @@ public final class Reconciler {
         DirtySet dirty = scope.dirty();
         Trees trees = new Trees(
                 catalog, known, folder.index(), folder.disk(), folder.undecided(), folder.generated(), new HashMap<>());
-        Reconciler reconciler = new Reconciler(
-                trees, new Arrivals(trees, scope, folder.placement()::isOpen, folder.path()), folder.placement());
+        Reconciler reconciler =
+                new Reconciler(trees, new Arrivals(trees, scope, folder.placement()::isOpen, folder.path()), folder);
         reconciler.due.addAll(scope.due());
         scope.due().forEach(reconciler::add);
         dirty.entries().forEach(reconciler::add);
@@ -232,6 +239,9 @@ public final class Reconciler {
                 .map(trees::entry)
                 .filter(entry -> entry != null && isLacking(entry) && !arrivals.isAwaited(entry))
                 .filter(entry -> !mayGetDeletedFile(entry))
+                .filter(entry -> !(entry.content() instanceof Content.File)
+                        || Companion.of(entry.name()) == null
+                        || !trees.isLiveDatabase(trees.databaseBeside(trees.target(entry))))
                 .forEach(arrangement::place);
         // Put the steps that only update the folder index first. Otherwise they would overwrite the newer
         // index records that are written when files are changed.
@@ -418,7 +428,7 @@ public final class Reconciler {
                         && !isIntended
                         && (trees.isNameAgreed(item) || isIndependentMove(written, item))
                         && trees.isReachable(item.diskName()));
-        if (written == null || trees.undecided().contains(file) || !isCertain) {
+        if (written == null || trees.undecided().contains(file) || !isCertain || compareCompanion(written)) {
             return;
         }
         if (item == null) {
@@ -443,7 +453,11 @@ public final class Reconciler {
             // is compared even if the content has not been read yet, because another file may already use the old
             // name.
             IndexRecord base = comparePath(Trees.resumed(written, item), item, entry);
-            IndexRecord agreed = item.isRead() ? compareContent(base, item, entry) : base;
+            IndexRecord agreed = !item.isRead()
+                    ? base
+                    : trees.isLiveDatabase(item)
+                            ? compareDatabase(base, item, entry)
+                            : compareContent(base, item, entry);
             if (!agreed.equals(written)) {
                 rebase(agreed);
             }
@@ -454,6 +468,27 @@ public final class Reconciler {
         } else if (item.isRead()) {
             compareSurplus(written, item);
         }
+    }
+
+    /// Handles a SQLite companion that an older release has replicated. It becomes a local file once its database
+    /// is live, and is not removed before the database has the image that includes it.
+    ///
+    /// @return false if the file has to be compared like any other
+    private boolean compareCompanion(IndexRecord record) {
+        Item database = record.content() instanceof Content.File ? trees.databaseBeside(record.diskName()) : null;
+        if (database == null) {
+            return false;
+        }
+        if (trees.isLiveDatabase(database)) {
+            if (trees.disk().item(record.inode()) == null) {
+                records.add(new Step.Forget(record.inode()));
+            }
+            return true;
+        }
+        Entry entry = trees.entryAt(database.diskName());
+        return entry != null
+                && !entry.content().equals(database.content())
+                && trees.catalog().provenance(entry).isDatabase();
     }
 
     /// Returns whether the item is an unchanged second file of its entry, but is not recorded as a spare. A power
@@ -669,6 +704,31 @@ public final class Reconciler {
                 awaitedCommits.add(logIndex);
             }
         }
+    }
+
+    /// Like [#compareContent], for a live SQLite database. Such a file changes without getting a new image, and
+    /// stays at its entry after it has lost a conflict.
+    private IndexRecord compareDatabase(IndexRecord base, Item item, Entry entry) {
+        if (item.content().equals(entry.content())) {
+            if (item.stamp().sizeBytes() == 0 || !trees.hasCompanions(entry)) {
+                return compareContent(base, item, entry);
+            }
+            proposals.edit(base, item);
+            return base;
+        }
+        boolean isEdited = !item.content().equals(base.content());
+        boolean displaces = mayDisplace.test(item, entry);
+        Entry copy = trees.forkCopy(base);
+        if (copy != null && (isEdited || displaces)) {
+            proposals.editFork(base, item, copy, displaces ? entry : null);
+            return base;
+        }
+        return compareContent(
+                isEdited || !item.attributes().equals(base.attributes())
+                        ? base
+                        : base.seen(item.stamp(), item.isSettled()).openBy(item.isOpen() ? Writer.MIDWAY : Writer.NONE),
+                item,
+                entry);
     }
 
     /// Merges the content of a file that exists in the catalog, in the folder index and on disk. Returns the new

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.reconcile;
 
+import dev.lockstep.base.model.Companion;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
@@ -113,6 +114,39 @@ record Trees(
                 && isNameAgreed(item)
                 && record.content().equals(item.content())
                 && resumed(record, item).attributes().equals(item.attributes());
+    }
+
+    boolean isLiveDatabase(@Nullable Item item) {
+        return item != null && index.databases().contains(item.inode());
+    }
+
+    /// Returns the file that a SQLite companion with this name would belong to, or null if there is none.
+    @Nullable
+    Item databaseBeside(@Nullable DiskName name) {
+        return name == null
+                ? null
+                : Companion.databaseOf(name.name())
+                        .map(main -> disk.at(new DiskName(name.directory(), main)))
+                        .filter(main -> main.stamp().sizeBytes() > 0)
+                        .orElse(null);
+    }
+
+    /// Returns whether an older release has replicated companions of this entry as separate files.
+    boolean hasCompanions(Entry database) {
+        return Companion.namesBeside(database.name()).stream()
+                .map(name -> catalog.child(database.parent(), name))
+                .anyMatch(one -> one != null && one.content() instanceof Content.File);
+    }
+
+    /// Returns the conflict copy that receives the images of a forked database. Returns null if there is none, or
+    /// if somebody has changed it.
+    @Nullable
+    Entry forkCopy(IndexRecord database) {
+        return index.databases()
+                .fork(database)
+                .flatMap(fork -> Optional.ofNullable(entry(fork.copy()))
+                        .filter(copy -> copy.isConflictCopy() && copy.revision().equals(fork.revision())))
+                .orElse(null);
     }
 
     static IndexRecord resumed(IndexRecord record, Item item) {

@@ -14,6 +14,7 @@ import dev.lockstep.cluster.catalog.Applied;
 import dev.lockstep.disk.content.Staging;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.replication.materialize.DatabaseSteps;
 import dev.lockstep.replication.materialize.DisplacedFiles;
 import dev.lockstep.replication.materialize.DoubtfulFiles;
 import dev.lockstep.replication.materialize.Materializer;
@@ -25,11 +26,13 @@ import dev.lockstep.replication.replica.core.ControlLoop;
 import dev.lockstep.replication.replica.core.FolderStores;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.OutgoingChanges;
+import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StageTimes;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.inbound.BacklogWindow;
 import dev.lockstep.replication.replica.inbound.CommitIntake;
+import dev.lockstep.replication.replica.inbound.DatabaseForks;
 import dev.lockstep.replication.replica.inbound.DeletedTrees;
 import dev.lockstep.replication.replica.inbound.Fetches;
 import dev.lockstep.replication.replica.inbound.LocalEdits;
@@ -63,9 +66,11 @@ import dev.lockstep.replication.scan.EventDrains;
 import dev.lockstep.replication.scan.Hints;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.compare.Background;
+import dev.lockstep.replication.scan.compare.DatabaseRecognition;
 import dev.lockstep.replication.scan.compare.EditedBytes;
 import dev.lockstep.replication.scan.compare.FolderScanner;
 import dev.lockstep.replication.scan.compare.LargeReads;
+import dev.lockstep.replication.scan.compare.LiveDatabases;
 import dev.lockstep.replication.scan.compare.SmallContents;
 import dev.lockstep.replication.scan.compare.StampProof;
 import dev.lockstep.replication.scan.observed.DeletionGuard;
@@ -82,6 +87,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -224,7 +230,7 @@ public final class FolderReplica implements AutoCloseable {
         this.scanning = new Scanning(detection.hints(), trees, scans, proposals, gate, first, upkeep.recovery());
         this.barriers = new LocalBarriers(scans, subtrees, guard, steps, problems);
         this.repairs = new Repairs(trees, scans, upkeep.rescans(), proposing.older(), background);
-        this.paths = new PathStates(trees, scans, problems);
+        this.paths = new PathStates(trees, scans, problems, scheduling.wallClock());
         this.turn = turnOrder();
     }
 
@@ -278,7 +284,9 @@ public final class FolderReplica implements AutoCloseable {
         Hints hints = new Hints();
         SmallContents small = new SmallContents(disk.root());
         StampProof proof = new StampProof(clockTickNanos(stores.staged()), scheduling.wallClock());
-        FolderScanner scanner = new FolderScanner(disk, small, proof);
+        LiveDatabases databases = new LiveDatabases(
+                new DatabaseRecognition(disk, cluster.readsImages()), stores.contents(), proof, background, clock);
+        FolderScanner scanner = new FolderScanner(disk, small, proof, databases);
         CloseOrder closed = new CloseOrder(disk, clock, new EventDrains(hints, watching.drain(), loop));
         LargeReads largeReads = new LargeReads(scanner, background, clock, this::whileReading);
         Scans.Events events = new Scans.Events(hints, this::afterEvents, watching.listed(), times.read::ended);
@@ -366,14 +374,29 @@ public final class FolderReplica implements AutoCloseable {
         ObservedFolder disk = trees.disk();
         Staging staging =
                 new Staging(stores.staged(), stores.contents(), stores.index(), cluster.incarnation(), disk.owners());
+        DatabaseForks forks = new DatabaseForks(trees, cluster, scheduling.wallClock());
+        DatabaseSteps.Decisions decisions = new DatabaseSteps.Decisions(
+                entry -> !entry.isConflictCopy()
+                        && stores.catalog().read(view -> view.provenance(entry)).isDatabase(),
+                forks::isKept,
+                record -> {
+                    retries.forget(RetryKey.of(record.id()));
+                    trees.backlog().changed(record);
+                });
         Materializer materializer = new Materializer(
-                stores.index(),
-                disk.observation(),
-                disk.owners(),
+                disk,
                 trees.locations(),
                 staging,
                 upkeep.doubtful(),
-                new Materializer.IgnoredContents(scanner::holdsOnlyIgnored, scanner::leaveBehind));
+                new Materializer.IgnoredContents(scanner::holdsOnlyIgnored, scanner::leaveBehind),
+                new DatabaseSteps(
+                        disk,
+                        scanner.databases(),
+                        stores.contents(),
+                        stores.undone(),
+                        background,
+                        decisions,
+                        new ConcurrentHashMap<>()));
         PlacingOrder order = new PlacingOrder(trees, cluster.peers(), retries, scheduling.clock());
         Steps.Shortcuts shortcuts = new Steps.Shortcuts(watching.watchEmpty(), wholeTreeFilesMin);
         NeededContents needed = new NeededContents(
@@ -383,7 +406,7 @@ public final class FolderReplica implements AutoCloseable {
                 new Fetches(stores.contents(), cluster.peers(), retries, background));
         StepOutcomes outcomes = new StepOutcomes(trees, scans, stores.contents(), times, retries, needed);
         return new Placing(
-                new Steps(trees, materializer, order, retries, needed, outcomes, shortcuts),
+                new Steps(trees, materializer, order, forks, needed, outcomes, shortcuts),
                 new DeletedTrees(trees, materializer.removedTrees(), scans, upkeep.recovery()::isDone),
                 new PlacementProblems(
                         trees,
@@ -568,7 +591,13 @@ public final class FolderReplica implements AutoCloseable {
     ///     one of the paths has an undecided local change, or because the lease has expired
     public CompletableFuture<Optional<Outcome>> propose(
             List<RelativePath> paths, Change change, Optional<Bytes> content, String person) {
-        return ask(decided -> proposing.proposals().request(paths, change, new Requested(content, person, decided)));
+        return ask(decided -> placing.steps()
+                .forks()
+                .unlessInUse(
+                        change,
+                        loop,
+                        decided,
+                        () -> proposing.proposals().request(paths, change, new Requested(content, person, decided))));
     }
 
     /// Stores the content of a large file on a majority of the voters, so that it can be used in [#propose]. The
@@ -577,6 +606,11 @@ public final class FolderReplica implements AutoCloseable {
     /// @param copy makes the content durable on a majority; must not block
     public CompletableFuture<Void> lease(Digest content, Supplier<CompletableFuture<Void>> copy) {
         return ask(done -> proposing.proposals().copies().lease(content, copy, done));
+    }
+
+    /// Sets the source of the setting `database-rate`.
+    public void limitDatabases(LongSupplier bytesPerSecond) {
+        scans.databases().budget().limit(bytesPerSecond);
     }
 
     public Repairs repairs() {
@@ -602,6 +636,7 @@ public final class FolderReplica implements AutoCloseable {
 
     private void addBarrier(Subtree subtree, boolean rescan, CompletableFuture<Void> passed) {
         scanning.hurry(subtree, rescan);
+        placing.steps().forks().release(subtree);
         if (upkeep.recovery().isDone()) {
             var _ = upkeep.doubtful().returnWritten().thenRun(() -> barriers.add(subtree, passed));
         } else {
@@ -699,6 +734,7 @@ public final class FolderReplica implements AutoCloseable {
                 scanning.hints().size()
                         + proposals.pending()
                         + scans.size()
+                        + scans.databases().unsent().size()
                         + backlog.outgoing().toPropose(),
                 scans.some(PENDING_SHOWN),
                 paths.held(PENDING_SHOWN),
@@ -715,7 +751,9 @@ public final class FolderReplica implements AutoCloseable {
                 disk.guard().missing(),
                 disk.guard().isHaltedForAge(),
                 upkeep.rescans().isFirstDone(),
-                disk.index().entries());
+                disk.index().entries(),
+                DatabaseReport.of(
+                        trees, scans, unplaceable(), scheduling.clock().getAsLong()));
     }
 
     /// Returns the entries that cannot be written to the folder. If there are none but the last sync to disk has

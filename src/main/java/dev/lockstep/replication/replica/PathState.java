@@ -1,6 +1,7 @@
 package dev.lockstep.replication.replica;
 
 import dev.lockstep.base.model.RelativePath;
+import java.time.Duration;
 import java.util.Optional;
 
 /// Describes how far the latest change of one path has progressed on this node.
@@ -10,7 +11,9 @@ import java.util.Optional;
 /// @param logIndex the log index of the path's last change in this node's catalog; 0 if the path is not in the
 ///     catalog
 /// @param openFile the file that a program has open, if an open file is the cause
-public record PathState(Stage stage, String cause, long logIndex, Optional<RelativePath> openFile) {
+/// @param imageAge for a live database, the age of the last transaction in the image that this node has recorded
+public record PathState(
+        Stage stage, String cause, long logIndex, Optional<RelativePath> openFile, Optional<Duration> imageAge) {
     /// The stages that a change passes between the folder where it was made and the folders of other nodes.
     public enum Stage {
         THERE,

@@ -19,13 +19,17 @@ import dev.lockstep.replication.replica.inbound.PlacementProblems;
 import dev.lockstep.replication.scan.ChangingFiles;
 import dev.lockstep.replication.scan.LocalChange;
 import dev.lockstep.replication.scan.Scans;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Describes the state of a path's pending change, for `lockstep status PATH`. Only the control loop uses this class.
-record PathStates(FolderTrees trees, Scans scans, PlacementProblems problems) {
+record PathStates(FolderTrees trees, Scans scans, PlacementProblems problems, InstantSource clock) {
 
     PathState of(RelativePath path) {
         Optional<Entry> entry = trees.catalog().read(view -> view.find(path));
@@ -36,8 +40,21 @@ record PathStates(FolderTrees trees, Scans scans, PlacementProblems problems) {
         Found found = unsupported(path)
                 .or(() -> local(path, record))
                 .or(() -> id.flatMap(this::remote))
+                .or(() -> Optional.ofNullable(scans.databases().unsent().get(path))
+                        .map(nanos -> new Found(
+                                Stage.UNCOMMITTED,
+                                "is a database whose transactions of the last " + TimeUnit.NANOSECONDS.toSeconds(nanos)
+                                        + " s wait for its next image")))
                 .orElse(new Found(entry.isPresent() ? Stage.THERE : Stage.ABSENT, ""));
-        return new PathState(found.stage(), found.cause(), logIndex, found.openFile());
+        return new PathState(
+                found.stage(),
+                found.cause(),
+                logIndex,
+                found.openFile(),
+                Optional.ofNullable(record)
+                        .filter(one -> trees.index().databases().contains(one.inode()))
+                        .map(one -> Duration.between(
+                                Instant.EPOCH.plusNanos(one.attributes().mtimeNanos()), clock.instant())));
     }
 
     private record Found(Stage stage, String cause, Optional<RelativePath> openFile) {

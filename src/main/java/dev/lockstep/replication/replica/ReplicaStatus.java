@@ -45,7 +45,8 @@ public record ReplicaStatus(
         long missing,
         boolean isOlder,
         boolean isFirstScanDone,
-        long entries) {
+        long entries,
+        DatabaseReport databases) {
     public ReplicaStatus {
         pendingPaths = List.copyOf(pendingPaths);
         waiting = List.copyOf(waiting);

@@ -182,6 +182,10 @@ public final class ChangingFiles {
     /// @param sequence supplies a number that is higher than the sequence number of every earlier change hint and
     ///     `sync` barrier
     void compared(RelativePath path, @Nullable Item item, ScanResult result, LongSupplier sequence, long nowNanos) {
+        if (result instanceof ScanResult.Database) {
+            forget(path);
+            return;
+        }
         // Small and growing files need no backoff. A small file is sent inside its proposal, and an append does
         // not invalidate the bytes that were already read.
         if (item == null

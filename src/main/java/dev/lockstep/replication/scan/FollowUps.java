@@ -42,6 +42,12 @@ record FollowUps(
                             Use.CLOSED);
                 }
             }
+            case ScanResult.Database(boolean isAwaited) -> {
+                listings.unreadable().clear(path);
+                if (isAwaited) {
+                    dirty.later(path, sequence, nowNanos, UNSETTLED_RETRY_NANOS, Use.NONE);
+                }
+            }
             case ScanResult.Compared() -> {
                 listings.unsupported().clear(path);
                 listings.unreadable().clear(path);

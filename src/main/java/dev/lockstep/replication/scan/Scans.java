@@ -2,6 +2,7 @@ package dev.lockstep.replication.scan;
 
 import dev.lockstep.base.failpoint.Invariant;
 import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.IndexRecord;
@@ -17,6 +18,7 @@ import dev.lockstep.replication.scan.compare.Background;
 import dev.lockstep.replication.scan.compare.FolderScanner;
 import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
 import dev.lockstep.replication.scan.compare.LargeReads;
+import dev.lockstep.replication.scan.compare.LiveDatabases;
 import dev.lockstep.replication.scan.compare.ScanResult;
 import dev.lockstep.replication.scan.compare.SmallContents;
 import dev.lockstep.replication.scan.observed.FolderRules;
@@ -158,6 +160,10 @@ public final class Scans {
     // --- hints ---
 
     public void take(Hint hint) {
+        if (hint instanceof Hint.Dirty(RelativePath path, Hint.Cause cause)
+                && databases().take(path, cause)) {
+            return;
+        }
         scanner.openFiles().take(hint);
         if (isTooMuch(hint)) {
             eventsLost();
@@ -374,6 +380,9 @@ public final class Scans {
     /// Schedules a scan of the whole folder, to find changes that caused no inotify event.
     public void folder() {
         missing.folderScanBegins();
+        if (folder.observation().isComplete()) {
+            databases().forgetMissing();
+        }
         expectFiles();
         walk.add(new Walk.Visit(RelativePath.ROOT, ++lastSequence, Cause.SCAN));
         order.scanBegins(lastSequence);
@@ -392,6 +401,8 @@ public final class Scans {
         scanner.openFiles().paths().stream()
                 .filter(path -> subtree.contains(path) && !isPending(path))
                 .forEach(this::now);
+        databases().demand(subtree);
+        databases().takeDue(this::reread);
         awaited.add(subtree, lastSequence, this::oldestSequence);
         dirty.allNow(subtree, clock.getAsLong());
     }
@@ -413,6 +424,7 @@ public final class Scans {
                 .filter(path -> dirty.mayBeOpen(path) && !memory.isAbove(Watermark.FULL))
                 .forEach(path -> isUnfinished(path, Use.OPEN));
         begun.clear();
+        databases().takeDue(this::reread);
         boolean isAny = compareHurried();
         if (capacity.compareTo(Capacity.CROWDED) <= 0) {
             isAny |= compareAllDue();
@@ -775,7 +787,8 @@ public final class Scans {
             return 0;
         }
         long aheadInNanos = !mayReadAhead(capacity) ? Long.MAX_VALUE : Math.max(0, aheadNanos - nowNanos);
-        long restNanos = Math.min(aheadInNanos, renames.restNanos());
+        long restNanos =
+                Math.min(aheadInNanos, Math.min(renames.restNanos(), databases().restNanos(nowNanos)));
         return isScanning
                 ? Math.min(restNanos, Math.min(dirty.untilDue(nowNanos), replacements.restNanos(nowNanos)))
                 : restNanos;
@@ -847,6 +860,14 @@ public final class Scans {
         order.queue().onHeap().limit(limit - some.size()).forEach(file -> some.add(file.path()));
         largeReads.paths().stream().limit(limit).forEach(some::add);
         return some;
+    }
+
+    public LiveDatabases databases() {
+        return scanner.databases();
+    }
+
+    public List<Problem> unprotectedDatabases() {
+        return databases().unprotected().find(scanner.openFiles().paths());
     }
 
     public ScanMemory memory() {

@@ -3,6 +3,7 @@ package dev.lockstep.replication.transfer;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -63,5 +64,10 @@ public interface PeerContents {
     /// Returns the throughput of the network link that limits how fast this node can download files.
     default LinkSpeed fetchingSpeed() {
         return LinkSpeed.NEAR;
+    }
+
+    /// Asks whether a member responds. The future fails if it does not.
+    default CompletableFuture<?> probe(NodeId peer) {
+        return CompletableFuture.completedFuture(null);
     }
 }

@@ -154,6 +154,11 @@ public final class Transfer implements PeerContents, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<?> probe(NodeId peer) {
+        return link.call(peer, HAS, Bytes.EMPTY, STAGE_TIMEOUT);
+    }
+
+    @Override
     public LinkSpeed sendingSpeed() {
         return quorumWrites.sendingSpeed();
     }

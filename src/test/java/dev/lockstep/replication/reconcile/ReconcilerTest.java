@@ -212,6 +212,7 @@ final class ReconcilerTest {
                 new OutgoingChanges(index, observation.bounds()),
                 new GeneratedFiles(Bytes.EMPTY),
                 new Unobstructed(),
+                (_, _) -> false,
                 Bytes.utf8("/srv/shared"));
         Reconciler.Scope scope = new Reconciler.Scope(part, Set.of(), Set.of(), dirty.entries(), false, false);
         Reconciler.Plan plan = catalog.read(view -> Reconciler.plan(view, new HashMap<>(), folder, scope));

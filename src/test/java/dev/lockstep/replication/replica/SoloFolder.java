@@ -261,7 +261,8 @@ public final class SoloFolder {
                 new Proposer.Cluster(
                         this::propose, () -> 0, () -> hasOlderMember ? Proposal.GROUP_MAX : Proposal.CHANGES_MAX),
                 proposal ->
-                        CommandCodec.encode(new Command.Propose(hasOlderMember ? proposal.withoutMarks() : proposal)));
+                        CommandCodec.encode(new Command.Propose(hasOlderMember ? proposal.withoutMarks() : proposal)),
+                () -> !hasOlderMember);
         FolderReplica started = new FolderReplica(
                 stores,
                 link,

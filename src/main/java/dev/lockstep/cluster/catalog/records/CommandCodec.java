@@ -27,6 +27,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Encodes and decodes the commands in the log. docs/inside/log-format.md describes the format.
 ///
@@ -43,7 +44,7 @@ public final class CommandCodec {
     public static final int DEPTH_MAX = 2048;
 
     /// The newest log format that this version can read.
-    public static final int FORMAT = 6;
+    public static final int FORMAT = 7;
 
     /// The first log format in which a precondition ([Change.Expected]) can also require unchanged attributes.
     public static final int LAST_CHANGE = 2;
@@ -78,12 +79,10 @@ public final class CommandCodec {
     /// The first log format that supports [Command.NoteRecovery].
     public static final int RECOVERIES = 6;
 
-    private static final int BY_NUMBER = 1;
+    /// The first log format that supports [Change.Mark#DATABASE].
+    public static final int DATABASES = 7;
 
-    /// The flags that a change can have, in the order of their bits. The flag at index 0 is encoded as bit 0, and
-    /// so on.
-    private static final List<Change.Mark> MARK_BITS =
-            List.of(Change.Mark.GROWN, Change.Mark.UNFINISHED, Change.Mark.GENERATED);
+    private static final int BY_NUMBER = 1;
 
     private static final int IS_UNDONE = 8;
 
@@ -157,6 +156,7 @@ public final class CommandCodec {
 
     private static int formatFor(Change change) {
         return switch (change) {
+            case Change.Put put when put.isImage() -> DATABASES;
             case Change.Put put ->
                 Math.max(formatFor(put.attributes()), put.marks().isEmpty() ? 1 : MARKS);
             case Change.Undone undone -> Math.max(formatFor(undone.attributes()), MARKS);
@@ -430,13 +430,19 @@ public final class CommandCodec {
                 attributes,
                 bits == 0
                         ? Set.of()
-                        : MARK_BITS.stream()
-                                .filter(mark -> (bits & bit(mark)) != 0)
+                        : Stream.of(Change.Mark.values())
+                                .filter(mark -> (bits & bit(mark)) != 0
+                                        && (mark != Change.Mark.DATABASE || format >= DATABASES))
                                 .collect(Collectors.toSet()));
     }
 
     private static int bit(Change.Mark mark) {
-        return 1 << MARK_BITS.indexOf(mark);
+        return switch (mark) {
+            case GROWN -> 1;
+            case UNFINISHED -> 2;
+            case GENERATED -> 4;
+            case DATABASE -> 16;
+        };
     }
 
     private static Revision revision(ByteString field) {

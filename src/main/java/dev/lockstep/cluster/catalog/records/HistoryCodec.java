@@ -111,6 +111,7 @@ public final class HistoryCodec {
         provenance.grownSince().ifPresent(since -> message.setGrownSince(write(since)));
         provenance.conflictBase().ifPresent(base -> message.setConflictBase(write(base)));
         return message.setIsUnfinished(provenance.isUnfinished())
+                .setIsDatabase(provenance.isDatabase())
                 .setWhat(Wire.History.What.valueOf(what.name()))
                 .setNode(by.node().value())
                 .setClockMillis(by.clockMillis())
@@ -121,6 +122,7 @@ public final class HistoryCodec {
         return new Provenance(
                 history.hasGrownSince() ? Optional.of(read(history.getGrownSince())) : Optional.empty(),
                 history.getIsUnfinished(),
+                history.getIsDatabase(),
                 history.hasConflictBase() ? Optional.of(read(history.getConflictBase())) : Optional.empty());
     }
 

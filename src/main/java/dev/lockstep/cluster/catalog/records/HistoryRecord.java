@@ -79,7 +79,11 @@ public record HistoryRecord(
 
     /// Returns whether this version may be only partly written. See [Provenance#isUnfinished].
     public boolean isUnfinished() {
-        return state.filter(one -> one.provenance().isUnfinished()).isPresent();
+        return state.filter(one -> one.provenance().isUnfinished()).isPresent() && !isDatabase();
+    }
+
+    public boolean isDatabase() {
+        return state.filter(one -> one.provenance().isDatabase()).isPresent();
     }
 
     public boolean isLoser() {

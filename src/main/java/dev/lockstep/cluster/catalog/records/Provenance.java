@@ -12,10 +12,12 @@ import java.util.Set;
 /// @param isUnfinished whether the file was read while an application had it open for writing, so that the
 ///     content may be incomplete
 /// @param conflictBase for a conflict copy, the revision of the original file that both versions started from
-public record Provenance(Optional<Revision> grownSince, boolean isUnfinished, Optional<Revision> conflictBase) {
+/// @param isDatabase see [Change.Mark#DATABASE]
+public record Provenance(
+        Optional<Revision> grownSince, boolean isUnfinished, boolean isDatabase, Optional<Revision> conflictBase) {
     /// The provenance of a file that was written completely and not by appending. Also used for changes from
     /// older releases of Lockstep, which do not report how a file was written.
-    public static final Provenance NONE = new Provenance(Optional.empty(), false, Optional.empty());
+    public static final Provenance NONE = new Provenance(Optional.empty(), false, false, Optional.empty());
 
     /// Returns whether the file has only been appended to since the revision `held`.
     public boolean continues(Revision held) {
@@ -29,14 +31,15 @@ public record Provenance(Optional<Revision> grownSince, boolean isUnfinished, Op
         return new Provenance(
                 marks.contains(Change.Mark.GROWN) ? grownSince.or(() -> replaced) : Optional.empty(),
                 marks.contains(Change.Mark.UNFINISHED),
+                marks.contains(Change.Mark.DATABASE),
                 conflictBase);
     }
 
     Provenance finished() {
-        return new Provenance(grownSince, false, conflictBase);
+        return new Provenance(grownSince, false, isDatabase, conflictBase);
     }
 
     public Provenance basedOn(Optional<Revision> base) {
-        return new Provenance(grownSince, isUnfinished, base);
+        return new Provenance(grownSince, isUnfinished, isDatabase, base);
     }
 }

@@ -44,7 +44,10 @@ final class ReloadableSettings implements Tuning {
 
     static Values values(Settings settings) throws InvalidConfiguration {
         return new Values(
-                retention(settings), settings.get(SettingsTable.CHECK_EVERY), settings.get(SettingsTable.UNDONE_AGE));
+                retention(settings),
+                settings.get(SettingsTable.CHECK_EVERY),
+                settings.get(SettingsTable.UNDONE_AGE),
+                settings.get(SettingsTable.DATABASE_RATE));
     }
 
     private static Retention retention(Settings settings) throws InvalidConfiguration {

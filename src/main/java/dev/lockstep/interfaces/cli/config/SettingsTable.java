@@ -158,6 +158,14 @@ public final class SettingsTable {
                     + " streams and DOS attributes) or \"user,security.NTACL\" (also Windows permissions). The value"
                     + " applies to the whole cluster, and cannot be reverted. See docs/samba.md.");
 
+    static final Setting<Long> DATABASE_RATE = Setting.withDefault(
+            "database-rate",
+            TakesEffect.ON_RELOAD,
+            "1MB",
+            value -> value.parse(SettingsTable::rate),
+            "How much the SQLite databases that are written on this node may make each other server write to disk per"
+                    + " second. A higher rate keeps their copies more recent. 0 means no limit.");
+
     static final Setting<Long> SEND_RATE = Setting.withDefault(
             "send-rate",
             TakesEffect.ON_SAVE,
@@ -217,6 +225,7 @@ public final class SettingsTable {
             HISTORY_COUNT,
             CHECK_EVERY,
             UNDONE_AGE,
+            DATABASE_RATE,
             OWNERS,
             EXTENDED_ATTRIBUTES,
             SEND_RATE,

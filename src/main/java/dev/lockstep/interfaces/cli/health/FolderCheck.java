@@ -106,6 +106,12 @@ final class FolderCheck {
         }
     }
 
+    /// The node reports a SQLite database itself if it cannot protect it.
+    private static boolean isBesideSqlite(Path file) {
+        String main = file.toString().replaceFirst("-(wal|shm|journal)$", "");
+        return !main.equals(file.toString()) && Files.isRegularFile(Path.of(main));
+    }
+
     private static void unsuitable(Path folder, Findings findings) throws IOException {
         Map<String, String> found = new TreeMap<>();
         int[] visited = {0};
@@ -129,7 +135,7 @@ final class FolderCheck {
 
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                if (DATABASE.matcher(String.valueOf(file.getFileName())).matches()) {
+                if (DATABASE.matcher(String.valueOf(file.getFileName())).matches() && !isBesideSqlite(file)) {
                     found.putIfAbsent(
                             "found files of a running database: " + file.getParent(),
                             "move the database out of the folder, and use the database's built-in replication."

@@ -48,6 +48,14 @@ final class StatusCheck {
         if (status.noLeases() != null) {
             findings.warning(status.noLeases(), "see docs/open-files.md");
         }
+        status.databases()
+                .contested()
+                .forEach(path -> findings.problem(
+                        "two servers have written to the database " + path,
+                        "run its application on one server only; see docs/databases.md"));
+        status.databases()
+                .warnings()
+                .forEach(one -> findings.warning(one.path() + ": " + one.reason(), "see docs/databases.md"));
         entries(status.unplaceable(), "cannot be written into the folder", findings);
         entries(status.noRoom(), "need more free disk space on a majority of the servers", findings);
         entries(status.unreadable(), "cannot be read", findings);

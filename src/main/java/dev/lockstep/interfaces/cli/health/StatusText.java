@@ -207,6 +207,7 @@ final class StatusText {
         problems(text, node, "cannot be read", status.unreadable());
         problems(text, node, "not committed", status.hasQuorum() ? status.changing() : List.of());
         problems(text, node, "not supported", status.unsupported());
+        problems(text, node, "warning", status.databases().warnings());
         String owners = status.ownersUnset();
         if (!owners.isEmpty()) {
             line(text, node, "owner", owners + " (docs/owner.md)");

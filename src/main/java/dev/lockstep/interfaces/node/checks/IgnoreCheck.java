@@ -14,6 +14,7 @@ import dev.lockstep.disk.ignore.IgnoreRules;
 import dev.lockstep.disk.ignore.SuspiciousRules;
 import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.replication.order.OrderedDirectories;
+import dev.lockstep.replication.scan.observed.FolderRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,10 +126,10 @@ public final class IgnoreCheck {
     }
 
     /// Returns a copy of the list `others`, with one problem appended for each line that has no effect in
-    /// `.lockstepignore`, `.lockstepgenerated` or `.lockstepordered`.
+    /// `.lockstepignore`, `.lockstepgenerated`, `.lockstepordered` or `.lockstepplain`.
     public List<PathProblem> after(List<PathProblem> others) {
         List<PathProblem> all = new ArrayList<>(others);
-        for (Name file : List.of(IgnoreRules.FILE, GeneratedFiles.FILE, OrderedDirectories.FILE)) {
+        for (Name file : List.of(IgnoreRules.FILE, GeneratedFiles.FILE, OrderedDirectories.FILE, FolderRules.PLAIN)) {
             problems(file).forEach(problem -> all.add(new PathProblem(file.toString(), problem)));
         }
         return all;

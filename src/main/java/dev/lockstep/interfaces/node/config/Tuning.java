@@ -2,6 +2,7 @@ package dev.lockstep.interfaces.node.config;
 
 import dev.lockstep.base.model.Retention;
 import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.replication.scan.compare.CaptureBudget;
 import java.time.Duration;
 import java.util.List;
 
@@ -23,7 +24,8 @@ public interface Tuning {
     /// @param checkEvery the interval between two self-checks that read and verify all file contents; zero
     ///     disables these checks
     /// @param undoneAge how long the copies of reverted files are kept; zero keeps them indefinitely
-    record Values(Retention retention, Duration checkEvery, Duration undoneAge) {}
+    /// @param databaseRate the bytes per second that the SQLite databases share; zero means no limit
+    record Values(Retention retention, Duration checkEvery, Duration undoneAge, long databaseRate) {}
 
     /// The result of a reload: the keys of the settings that have changed.
     ///
@@ -40,7 +42,7 @@ public interface Tuning {
     /// Settings that never change, for a node without a configuration file.
     record Fixed(Values values) implements Tuning {
         public Fixed(Retention retention) {
-            this(new Values(retention, NodeConfig.CHECK_EVERY, Duration.ZERO));
+            this(new Values(retention, NodeConfig.CHECK_EVERY, Duration.ZERO, CaptureBudget.USUAL_BYTES_PER_SECOND));
         }
 
         @Override

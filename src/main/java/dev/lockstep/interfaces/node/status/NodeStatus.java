@@ -3,8 +3,10 @@ package dev.lockstep.interfaces.node.status;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.history.verify.SelfCheck;
+import dev.lockstep.replication.replica.DatabaseReport;
 import dev.lockstep.replication.transfer.Receiving;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a node, as the API returns it.
@@ -100,7 +102,8 @@ public record NodeStatus(
         long pid,
         List<Incoming> receiving,
         List<PeerStatus> peers,
-        SelfCheck.State selfCheck) {
+        SelfCheck.State selfCheck,
+        Databases databases) {
     public NodeStatus {
         pendingPaths = List.copyOf(pendingPaths);
         waiting = List.copyOf(waiting);
@@ -113,12 +116,24 @@ public record NodeStatus(
         loosePlaces = List.copyOf(loosePlaces);
         receiving = List.copyOf(receiving);
         peers = List.copyOf(peers);
+        // An older node does not report its databases.
+        databases = Objects.requireNonNullElse(databases, new Databases(List.of(), List.of(), 0));
     }
 
     /// Returns whether a disk is nearly full. The threshold for its free space is 1 GiB or 5 % of its size,
     /// whichever is smaller.
     public static boolean isNearlyFull(long diskBytes, long freeBytes) {
         return diskBytes > 0 && freeBytes < Math.min(1L << 30, diskBytes / 20);
+    }
+
+    /// See [DatabaseReport].
+    public record Databases(List<String> contested, List<PathProblem> warnings, long lagMillis) {
+        public static Databases of(DatabaseReport report) {
+            return new Databases(
+                    report.contested().stream().map(RelativePath::toString).toList(),
+                    PathProblem.of(report.warnings()),
+                    report.lag().toMillis());
+        }
     }
 
     /// A file that this node is receiving.

@@ -130,7 +130,10 @@ public final class PathReport {
                 .findFirst();
         if (writer.isPresent()) {
             return new Own(
-                    lacking, own.logIndex(), "the change on " + writer.get().value() + " is not committed", "");
+                    lacking,
+                    own.logIndex(),
+                    "the change on " + writer.get().value() + " is not committed",
+                    own.advice());
         }
         boolean isBehind = all.values().stream().anyMatch(other -> other.logIndex() > own.logIndex());
         return isBehind
@@ -149,6 +152,20 @@ public final class PathReport {
 
     private Own own(RelativePath path) throws IOException {
         PathState found = replica.state(path).join();
+        Own own = own(path, found);
+        return found.imageAge()
+                .filter(_ -> own.state() != State.UNCOMMITTED)
+                .map(age -> new Own(
+                        own.state(),
+                        own.logIndex(),
+                        own.cause(),
+                        (own.advice() + " The last transaction in this copy is " + Math.max(0, age.toSeconds())
+                                        + " s old.")
+                                .strip()))
+                .orElse(own);
+    }
+
+    private Own own(RelativePath path, PathState found) throws IOException {
         Optional<Own> ignored = found.logIndex() == 0 ? ignored(path) : Optional.empty();
         if (ignored.isPresent()) {
             return ignored.get();

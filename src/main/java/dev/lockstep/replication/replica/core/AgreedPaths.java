@@ -148,6 +148,8 @@ public final class AgreedPaths {
     /// Returns whether the entry's current version was read from an open file, or was made by appending.
     public boolean isLog(Entry entry) {
         Provenance written = catalog.read(view -> view.provenance(entry));
-        return written.isUnfinished() || written.grownSince().isPresent();
+        return written.isUnfinished()
+                || written.isDatabase()
+                || written.grownSince().isPresent();
     }
 }

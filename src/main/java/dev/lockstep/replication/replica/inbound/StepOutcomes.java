@@ -127,6 +127,7 @@ public final class StepOutcomes {
                 needed.fetches().add(missing, key);
                 needed.pauseIfFetched(missing.content(), key);
             }
+            case StepResult.Pending() -> retries.failed(key);
             case StepResult.Busy(RelativePath path) -> failed(key, path, PlacementProblems.OPEN);
             case StepResult.Refused(RelativePath path, String reason) -> failed(key, path, withMissingInodes(reason));
         }

@@ -56,6 +56,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
     private final Materializer materializer;
     private final PlacingOrder order;
     private final StepRetries retries;
+    private final DatabaseForks forks;
     private final NeededContents needed;
     private final Fetches fetches;
     private final StepOutcomes outcomes;
@@ -76,7 +77,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
             FolderTrees trees,
             Materializer materializer,
             PlacingOrder order,
-            StepRetries retries,
+            DatabaseForks forks,
             NeededContents needed,
             StepOutcomes outcomes,
             Shortcuts shortcuts) {
@@ -86,7 +87,8 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         this.agreed = trees.agreed();
         this.materializer = materializer;
         this.order = order;
-        this.retries = retries;
+        this.forks = forks;
+        this.retries = needed.retries();
         this.needed = needed;
         this.fetches = needed.fetches();
         this.outcomes = outcomes;
@@ -314,8 +316,11 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
                 case StepResult.Done() ->
                     pass.needsAnotherStep(change.subject()) ? Optional.of(HoldReason.NOT_PLANNED) : Optional.empty();
                 case StepResult.Changed _ when !retries.isExplained(key) -> pendingFor(step, HoldReason.LOCAL_CHANGE);
-                case StepResult.Changed _, StepResult.Missing _, StepResult.Busy _, StepResult.Refused _ ->
-                    pendingFor(step, retries.obstacle(key));
+                case StepResult.Changed _,
+                        StepResult.Missing _,
+                        StepResult.Busy _,
+                        StepResult.Pending _,
+                        StepResult.Refused _ -> pendingFor(step, retries.obstacle(key));
             };
         }
 
@@ -524,6 +529,10 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
 
     boolean isFetchingFull() {
         return fetches.isFull();
+    }
+
+    public DatabaseForks forks() {
+        return forks;
     }
 
     PlacingOrder order() {

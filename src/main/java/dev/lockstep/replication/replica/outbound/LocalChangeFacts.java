@@ -262,6 +262,9 @@ public final class LocalChangeFacts {
             }
             ClosedFile file = closed.get(item.inode());
             boolean isRenamed = record != null && !record.diskName().equals(item.diskName());
+            if (!isRenamed && item.isOpen() && index.databases().contains(item.inode())) {
+                return ChangeKind.OPEN_FILE;
+            }
             if (file != null
                     && file.isWrittenInParts()
                     && !isRenamed

@@ -315,7 +315,7 @@ public final class OpenProposals implements TurnTaker {
     private void decided(Step.ProposedChange proposed, Outcome outcome, long sentNanos) {
         undecided.decided(proposed, outcome, sentNanos);
         contents.decided(proposed);
-        if (proposed.change() instanceof Change.Put put) {
+        if (proposed.change() instanceof Change.Put put && !put.isImage()) {
             conflicts.decided(put, outcome);
         }
         Requested request = undecided.takeRequest(proposed);

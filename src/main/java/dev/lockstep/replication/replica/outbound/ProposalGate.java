@@ -311,7 +311,7 @@ public final class ProposalGate implements TurnTaker {
         Set<Inode> uncopied = new HashSet<>();
         for (List<Step.ProposedChange> group : groups) {
             for (Step.ProposedChange change : group) {
-                Inode file = change.change() instanceof Change.Put
+                Inode file = change.change().first() instanceof Change.Put
                         ? change.agreed().getFirst().inode()
                         : null;
                 if (file != null

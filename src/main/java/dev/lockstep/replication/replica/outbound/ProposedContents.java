@@ -4,7 +4,9 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.ContentCheck;
 import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.content.read.OpenContent;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.Backlog;
@@ -12,6 +14,7 @@ import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.recovery.SyncPoints;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.compare.SmallContents;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -55,6 +58,13 @@ public record ProposedContents(
             return List.of();
         }
         RelativePath path = trees.locations().path(proposed.agreed().getFirst().diskName());
+        if (trees.index().databases().contains(proposed.agreed().getFirst().inode())) {
+            try (OpenContent image = store.open(file.digest(), ContentCheck.STORED_FILES)) {
+                return image == null ? null : List.of(image.first(file.sizeBytes()));
+            } catch (IOException unreadable) {
+                return null;
+            }
+        }
         return path == null ? null : small.take(path, file).map(List::of).orElse(null);
     }
 

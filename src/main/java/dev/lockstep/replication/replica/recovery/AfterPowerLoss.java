@@ -380,8 +380,10 @@ public final class AfterPowerLoss {
     /// possible if the file's ctime is between the last checkpoint and the power loss. The clock may have been
     /// changed, so [#isOfThisNode] also looks for evidence that does not depend on the clock.
     private boolean isDoubtful(Item item) {
+        // SQLite and this node flush a live database, so its image is always a committed state.
         return item.isRead()
                 && observation.isDiffering(item.inode())
+                && !index.databases().contains(item.inode())
                 && (isTouched(item.stamp()) || isOfThisNode(item));
     }
 

@@ -1,6 +1,7 @@
 package dev.lockstep.replication.scan.compare;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Companion;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
@@ -33,7 +34,8 @@ public record DirectoryLister(
         Observation observation,
         Owners owners,
         IgnoredPaths rules,
-        StampProof proof) {
+        StampProof proof,
+        UnprotectedDatabases databases) {
     /// The names in a directory that have to be compared with the index.
     ///
     /// @param unnameable one example of a name in the directory that cannot be replicated; empty if there is none
@@ -138,8 +140,12 @@ public record DirectoryLister(
             }
             Name name = item.name();
             IndexRecord record = takeRecord(name);
+            lister.databases.notice(path, name);
             if (item.kind() == Kind.DIRECTORY || (stamp != null && stamp.kind() == Kind.DIRECTORY)) {
                 names.addDirectory(name);
+            } else if (record != null
+                    && (Companion.of(name) != null || lister.index.databases().contains(record.inode()))) {
+                names.addOther(name);
             } else if (lister.mayDiffer(path.child(name), record, stamp)) {
                 if (stamp != null && lister.isNewOrInPlace(stamp, new DiskName(directory, name))) {
                     names.addFile(name, Completion.listed(stamp.ctimeNanos(), path.depth() + 1, stamp.inode()));

@@ -74,6 +74,7 @@ public final class FolderScanner {
     private final IgnoredPaths rules;
     private final StampProof proof;
     private final OpenFiles open;
+    private final LiveDatabases databases;
     private final PathProbe probe;
     private final ProposedFiles undecided;
     private final List<RelativePath> otherLinks = new ArrayList<>();
@@ -86,7 +87,8 @@ public final class FolderScanner {
     private boolean isAnsweringRequests;
 
     /// @param contents receives the bytes of small changed files
-    public FolderScanner(ObservedFolder folder, SmallContents contents, StampProof proof) {
+    public FolderScanner(ObservedFolder folder, SmallContents contents, StampProof proof, LiveDatabases databases) {
+        this.databases = databases;
         this.root = folder.root();
         this.disks = root.disks();
         this.index = folder.index();
@@ -124,12 +126,16 @@ public final class FolderScanner {
         return probe;
     }
 
+    public LiveDatabases databases() {
+        return databases;
+    }
+
     public OpenFiles openFiles() {
         return open;
     }
 
     public DirectoryLister lister() {
-        return new DirectoryLister(root, index, observation, owners, rules, proof);
+        return new DirectoryLister(root, index, observation, owners, rules, proof, databases.unprotected());
     }
 
     /// Starts a round of comparisons. Within one round, each parent directory is checked only once.
@@ -171,7 +177,12 @@ public final class FolderScanner {
         return guarded(() -> {
             DiskName diskName = diskName(path);
             Stamp stamp = diskName == null ? null : root.stat(path);
-            if (diskName == null || stamp == null || stamp.kind() != Kind.FILE || isLeftOut(path, diskName, stamp)) {
+            if (diskName == null
+                    || stamp == null
+                    || stamp.kind() != Kind.FILE
+                    || isLeftOut(path, diskName, stamp)
+                    || databases.isLocalCompanion(path)
+                    || index.databases().contains(Inode.of(stamp, diskName))) {
                 return new ScanResult.Compared();
             }
             Inode inode = Inode.of(stamp, diskName);
@@ -289,7 +300,10 @@ public final class FolderScanner {
                     .filter(Objects::nonNull)
                     .forEach(open::lostLink);
         }
-        if (stamp == null || stamp.kind() == Kind.SPECIAL || isLeftOut(path, diskName, stamp)) {
+        if (stamp == null
+                || stamp.kind() == Kind.SPECIAL
+                || isLeftOut(path, diskName, stamp)
+                || (stamp.kind() == Kind.FILE && databases.isLocalCompanion(path))) {
             Item before = observation.at(diskName);
             if (before != null) {
                 observation.miss(before.inode());
@@ -309,7 +323,10 @@ public final class FolderScanner {
                 see(inode, diskName, new Content.Symlink(root.readlink(path)), stamp);
                 yield new ScanResult.Compared();
             }
-            case FILE, SPECIAL -> compareFile(path, inode, diskName, stamp, cause, mayGrow);
+            case FILE, SPECIAL ->
+                databases.recognition().isLive(path, stamp, false)
+                        ? databases.compare(path, unread(inode, diskName, withLists(path, stamp)))
+                        : compareFile(path, inode, diskName, stamp, cause, mayGrow);
         };
     }
 
@@ -364,7 +381,10 @@ public final class FolderScanner {
             RelativePath path = item.isNameable() ? directory.child(item.name()) : null;
             Stamp stamp = path == null ? null : root.stat(path);
             boolean isDirectory = stamp != null && stamp.kind() == Kind.DIRECTORY;
-            boolean isLeftover = stamp != null && stamp.kind() == Kind.SPECIAL && leftBehind.contains(directory);
+            boolean isLeftover = path != null
+                    && stamp != null
+                    && (stamp.kind() == Kind.SPECIAL || databases.isLocalCompanion(path))
+                    && leftBehind.contains(directory);
             isOnlyIgnored.set(path != null
                     && (isLeftover || rules.isIgnored(path, isDirectory) || (isDirectory && holdsOnlyIgnored(path))));
             return isOnlyIgnored.get();
@@ -415,7 +435,15 @@ public final class FolderScanner {
         if (known != null && isKnown && record == null && known.isSettled() && !known.isOpen()) {
             return new ScanResult.Compared();
         }
-        if (!isKnown && proof.isChangedWithin(stamp, settleNanos(cause, record == null, stamp.sizeBytes()))) {
+        // The event of an earlier save may find the file just truncated for the next one.
+        boolean isTruncated = stamp.sizeBytes() == 0
+                && record != null
+                && record.stamp().sizeBytes() > 0
+                && proof.isChangedWithin(stamp, SETTLE_NANOS)
+                && mayBeOpen(path, stamp);
+        if (!isKnown
+                && (isTruncated
+                        || proof.isChangedWithin(stamp, settleNanos(cause, record == null, stamp.sizeBytes())))) {
             seeUnread(inode, diskName, stamp);
             return new ScanResult.Unsettled();
         }
@@ -562,8 +590,12 @@ public final class FolderScanner {
     }
 
     private void seeUnread(Inode inode, DiskName diskName, Stamp stamp) {
-        see(new Item(
-                inode, diskName, UNREAD, attributes(inode, diskName, stamp), stamp, false, false, false, Set.of()));
+        see(unread(inode, diskName, stamp));
+    }
+
+    private Item unread(Inode inode, DiskName diskName, Stamp stamp) {
+        return new Item(
+                inode, diskName, UNREAD, attributes(inode, diskName, stamp), stamp, false, false, false, Set.of());
     }
 
     /// Records the scan result for a directory or symlink.

@@ -18,6 +18,11 @@ public sealed interface ScanResult {
     /// @param isContinued whether the file starts with a known version
     record Grown(Inode inode, boolean isBehind, boolean isContinued) implements ScanResult {}
 
+    /// The file is a live SQLite database, see [LiveDatabases].
+    ///
+    /// @param isAwaited whether an image that `sync` has to wait for is still being captured
+    record Database(boolean isAwaited) implements ScanResult {}
+
     /// The file that was last observed at the path is missing.
     record Gone(Inode inode) implements ScanResult {}
 

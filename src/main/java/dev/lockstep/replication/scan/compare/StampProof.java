@@ -72,7 +72,12 @@ public final class StampProof {
         return Math.abs(nowNanos() - stamp.ctimeNanos()) <= nanos;
     }
 
-    private long nowNanos() {
+    /// Returns whether the file was changed in a clock tick before this time, or before the clock was set back.
+    boolean isOlderThan(Stamp stamp, long nanos) {
+        return stamp.ctimeNanos() + tickOf(stamp) < nanos || stamp.ctimeNanos() > nowNanos() + SECOND_NANOS;
+    }
+
+    long nowNanos() {
         Instant now = wallClock.instant();
         return now.getEpochSecond() * 1_000_000_000L + now.getNano();
     }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The rules from this folder's `.lockstepignore`, `.lockstepgenerated` and `.lockstepordered`, which are
-/// replicated files in the root of the folder.
+/// The rules from this folder's `.lockstepignore`, `.lockstepgenerated`, `.lockstepordered` and `.lockstepplain`,
+/// which are replicated files in the root of the folder.
 ///
 /// `FolderScanner` skips a new file that matches the [IgnoreRules], and a new directory that contains only such
 /// files. If a new rule matches an entry that is already replicated, the entry stays replicated until `Forgetter`
@@ -26,8 +26,10 @@ import org.slf4j.LoggerFactory;
 /// A change of the ignore rules causes a scan of the whole folder. `ProposalGate` holds back new files until this
 /// folder has the cluster's current rules. Only the control loop reads the files, but any thread may match paths.
 public final class FolderRules implements IgnoredPaths {
+    public static final Name PLAIN = Name.of(".lockstepplain");
+
     /// The names of the rule files in the root of the folder.
-    public static final Set<Name> FILES = Set.of(IgnoreRules.FILE, GeneratedFiles.FILE, OrderedDirectories.FILE);
+    public static final Set<Name> FILES = Set.of(IgnoreRules.FILE, GeneratedFiles.FILE, OrderedDirectories.FILE, PLAIN);
 
     public static final RelativePath PATH = RelativePath.ROOT.child(IgnoreRules.FILE);
 
@@ -37,6 +39,7 @@ public final class FolderRules implements IgnoredPaths {
     private volatile IgnoreRules rules = IgnoreRules.NONE;
     private volatile GeneratedFiles generated = new GeneratedFiles(Bytes.EMPTY);
     private volatile OrderedDirectories.Listed ordered = OrderedDirectories.Listed.parse(Bytes.EMPTY);
+    private volatile IgnoreRules plain = IgnoreRules.NONE;
     private Bytes text = Bytes.EMPTY;
 
     /// The stat data of the ignore file when it was last read. Null if the file is missing or has always been
@@ -88,6 +91,7 @@ public final class FolderRules implements IgnoredPaths {
     private void readLists() {
         try {
             generated = new GeneratedFiles(IgnoreRules.read(root, GeneratedFiles.FILE));
+            plain = IgnoreRules.parse(IgnoreRules.read(root, PLAIN));
             ordered = OrderedDirectories.Listed.parse(IgnoreRules.read(root, OrderedDirectories.FILE));
         } catch (IOException unreadable) {
             // The previous patterns for generated files and ordered directories remain in effect. The scan
@@ -102,6 +106,11 @@ public final class FolderRules implements IgnoredPaths {
 
     public OrderedDirectories.Listed ordered() {
         return ordered;
+    }
+
+    /// Returns whether a SQLite database at the path is to be replicated as ordinary files.
+    public boolean isPlain(RelativePath path) {
+        return plain.isIgnored(path, false);
     }
 
     public GeneratedFiles generated() {

@@ -1,0 +1,55 @@
+package dev.lockstep.base.model;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A file that SQLite keeps beside a database.
+public enum Companion {
+    JOURNAL("-journal"),
+    WAL("-wal"),
+    WAL_INDEX("-shm");
+
+    public static final List<Companion> ALL = List.of(values());
+
+    private final Bytes suffix;
+
+    Companion(String suffix) {
+        this.suffix = Bytes.utf8(suffix);
+    }
+
+    /// Returns the kind of companion that the name suggests, or null for any other name.
+    public static @Nullable Companion of(Name name) {
+        byte[] bytes = name.bytes().unsafeArray();
+        for (Companion one : ALL) {
+            int start = bytes.length - one.suffix.size();
+            if (start > 0
+                    && Arrays.equals(bytes, start, bytes.length, one.suffix.unsafeArray(), 0, one.suffix.size())) {
+                boolean isDots = start <= 2 && bytes[0] == '.' && bytes[start - 1] == '.';
+                return isDots ? null : one;
+            }
+        }
+        return null;
+    }
+
+    /// Returns the name of the database that a file with this name would belong to.
+    public static Optional<Name> databaseOf(Name name) {
+        return Optional.ofNullable(of(name))
+                .map(one -> new Name(name.bytes().slice(0, name.bytes().size() - one.suffix.size())));
+    }
+
+    /// Returns the names of a database's companions.
+    public static List<Name> namesBeside(Name database) {
+        return ALL.stream().flatMap(one -> one.beside(database).stream()).toList();
+    }
+
+    /// Returns the name of this companion of a database, or empty if the name would be too long.
+    public Optional<Name> beside(Name database) {
+        ByteBuffer name = ByteBuffer.allocate(database.bytes().size() + suffix.size())
+                .put(database.bytes().buffer())
+                .put(suffix.buffer());
+        return name.capacity() > Name.BYTES_MAX ? Optional.empty() : Optional.of(new Name(Bytes.wrap(name.array())));
+    }
+}

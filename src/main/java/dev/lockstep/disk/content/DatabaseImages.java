@@ -1,0 +1,116 @@
+package dev.lockstep.disk.content;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.read.FileDigests;
+import dev.lockstep.disk.content.read.OpenContent;
+import dev.lockstep.disk.content.read.OpenFile;
+import dev.lockstep.disk.content.space.Reservations;
+import dev.lockstep.disk.folder.FileHandle;
+import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.RenameMode;
+import dev.lockstep.disk.sqlite.Capture;
+import dev.lockstep.disk.sqlite.DatabaseFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Stages the images of SQLite databases. The methods block. Thread-safe.
+public final class DatabaseImages {
+    private static final int BLOCK_BYTES = 4096;
+
+    private final FolderRoot state;
+    private final ContentStore store;
+    private final Reservations reservations;
+
+    /// @param changedBytes the size of the blocks that differ from the previous image
+    public record Image(Content.File content, DatabaseFiles.Stamps stamps, long changedBytes) {}
+
+    DatabaseImages(FolderRoot state, ContentStore store, Reservations reservations) {
+        this.state = state;
+        this.store = store;
+        this.reservations = reservations;
+    }
+
+    /// Stages the current image durably, see [Capture#into].
+    public Optional<Image> stage(Capture capture, BooleanSupplier mayLock, Content previous) throws IOException {
+        RelativePath part = store.files().partPath("image");
+        try (var _ = reservations.pruning().add(capture.files().stamps().main().sizeBytes());
+                FileHandle file = state.createExclusive(part, 0600)) {
+            Optional<DatabaseFiles.Stamps> stamps = capture.into(file, mayLock);
+            if (stamps.isEmpty()) {
+                return Optional.empty();
+            }
+            long sizeBytes = file.stamp().sizeBytes();
+            Content.File content = new Content.File(FileDigests.of(file, sizeBytes), sizeBytes);
+            if (!store.isOnDisk(content.digest())) {
+                RelativePath staged = store.files().stagedPath(content.digest());
+                file.datasync();
+                state.rename(part, state, staged, RenameMode.REPLACE);
+                store.files().remember(content.digest(), state.stat(staged));
+            }
+            return Optional.of(
+                    new Image(content, stamps.get(), content.equals(previous) ? 0 : changedBytes(file, previous)));
+        } finally {
+            state.unlinkIfThere(part);
+        }
+    }
+
+    /// Opens a verified image that this node has, and stages it if it is not in a file of its own yet.
+    public FileHandle open(Content.File image) throws IOException {
+        FileHandle stored = openStored(image);
+        if (stored == null) {
+            store.stagePrivately(image);
+        }
+        return stored == null ? state.openRead(store.files().stagedPath(image.digest())) : stored;
+    }
+
+    /// Returns whether this node has the content, and it is a complete SQLite database.
+    public boolean isImage(Digest digest) {
+        try (OpenContent open = store.open(digest, ContentCheck.NONE)) {
+            return open != null
+                    && DatabaseFiles.isPossibleSize(open.sizeBytes())
+                    && DatabaseFiles.isImage(open.first(32).buffer(), open.sizeBytes());
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /// Copies a database to the history, unless this node has its bytes already.
+    public void keep(Content.File content, FileHandle file) throws IOException {
+        if (!store.has(content.digest())) {
+            try (Receiver receiver = store.receiveHistory(content, content::sizeBytes)) {
+                receiver.copy(
+                        new OpenFile(file, content.sizeBytes(), null),
+                        store.files().fingerprints().again(content));
+                receiver.finish();
+            }
+        }
+    }
+
+    private @Nullable FileHandle openStored(Content.File image) throws IOException {
+        StoredFiles files = store.files();
+        for (RelativePath path : List.of(files.stagedPath(image.digest()), files.historyPath(image.digest()))) {
+            if (files.verifyOrRemove(path, image.digest())) {
+                return state.openRead(path);
+            }
+        }
+        return null;
+    }
+
+    private long changedBytes(FileHandle image, Content previous) throws IOException {
+        ByteBuffer now = ByteBuffer.allocate(BLOCK_BYTES);
+        ByteBuffer then = ByteBuffer.allocate(BLOCK_BYTES);
+        long bytes = 0;
+        try (FileHandle old = previous instanceof Content.File file ? openStored(file) : null) {
+            for (long at = 0; old != null && image.read(now.clear(), at) > 0; at += BLOCK_BYTES) {
+                bytes += old.read(then.clear(), at) > 0 && then.flip().equals(now.flip()) ? 0 : BLOCK_BYTES;
+            }
+        }
+        return bytes;
+    }
+}

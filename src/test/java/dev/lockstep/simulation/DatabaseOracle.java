@@ -1,0 +1,229 @@
+package dev.lockstep.simulation;
+
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Companion;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.simulation.Script.Happening;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+
+/// Runs the [DatabaseProgram]s of a script, and checks the guarantee for SQLite databases. Whatever a connection
+/// finds or a node proposes is a committed state. In the end, all servers have the same states, and each confirmed
+/// transaction is in the database or in a conflict copy.
+final class DatabaseOracle {
+    private static final long MILLI_NANOS = 1_000_000;
+
+    private final Simulation simulation;
+    private final RandomGenerator random;
+    private final ModelDatabase model;
+    private final boolean hasLog;
+    private final Map<Integer, DatabaseProgram> programs = new TreeMap<>();
+    /// The transactions in each committed state.
+    private final Map<Digest, BitSet> states = new HashMap<>(Map.of(Digest.of(Bytes.EMPTY), new BitSet()));
+    private final Map<Integer, BitSet> confirmed = new TreeMap<>();
+    private final Set<Integer> writers = new TreeSet<>();
+    private final Set<Map.Entry<Integer, Digest>> had = new HashSet<>();
+    private int transactions;
+
+    DatabaseOracle(Simulation simulation, long seed) {
+        this.simulation = simulation;
+        this.random = new SplittableRandom(seed);
+        this.model = new ModelDatabase(random.nextInt(3) == 0 ? 4096 : 512);
+        this.hasLog = random.nextBoolean();
+    }
+
+    /// Returns a script in which writers and readers come and go, while nodes are killed, cut off or lose power.
+    static Script script(long seed) {
+        SplittableRandom random = new SplittableRandom(~seed);
+        List<Script.Line> lines = new ArrayList<>();
+        long atMillis = 0;
+        for (int runs = random.nextInt(2, 7); runs > 0; runs--, atMillis += random.nextInt(20_000)) {
+            int count = random.nextInt(4) == 0 ? 0 : random.nextInt(1, 25);
+            lines.add(at(
+                    atMillis,
+                    new Happening.UsesDatabase(
+                            random.nextInt(1, 4),
+                            count,
+                            1 << random.nextInt(12),
+                            random.nextInt(4) == 0,
+                            random.nextInt(3) == 0 ? random.nextInt(12 * count + 9) : 0)));
+            int victim = random.nextInt(1, 4);
+            long faultMillis = atMillis + random.nextInt(1 << random.nextInt(6, 15));
+            lines.add(at(
+                    faultMillis,
+                    switch (random.nextInt(8)) {
+                        case 0, 1 -> new Happening.Killed(victim, random.nextInt(300));
+                        case 2, 3, 4 -> new Happening.PowerLost(victim, random.nextInt(300));
+                        case 5 -> new Happening.CutOff(victim);
+                        case 6 -> new Happening.Weather(random.nextBoolean());
+                        default -> new Happening.LeaderChanges(victim);
+                    }));
+            lines.add(at(faultMillis + random.nextInt(30_000), new Happening.Started(victim)));
+            lines.add(at(faultMillis + random.nextInt(30_000), new Happening.Healed()));
+        }
+        return script(seed, lines);
+    }
+
+    static Script script(long seed, List<Script.Line> lines) {
+        Script script = new Script(
+                new Setting(
+                        seed,
+                        3,
+                        seed % 3 == 0 ? 1 : 4 * MILLI_NANOS,
+                        seed % 7 > 2,
+                        seed % 11 > 7 ? 8 : Long.MAX_VALUE,
+                        MILLI_NANOS,
+                        false),
+                lines);
+        return seed % 5 == 0 ? script : script.withStreams();
+    }
+
+    static Script.Line at(long millis, Happening happening) {
+        return new Script.Line(millis * MILLI_NANOS, happening);
+    }
+
+    /// Starts an application, unless one is running on that machine.
+    void start(Happening.UsesDatabase run) {
+        if (run.transactions() > 0) {
+            writers.add(run.machine());
+        }
+        programs.values().removeIf(DatabaseProgram::hasEnded);
+        DatabaseProgram program = new DatabaseProgram(this, simulation, run, random);
+        if (programs.putIfAbsent(run.machine(), program) == null) {
+            program.begin();
+        }
+    }
+
+    void betweenOperations(SimulatedMachine machine) {
+        DatabaseProgram program = programs.get(machine.number());
+        while (program != null && random.nextInt(4) == 0) {
+            program.call();
+        }
+    }
+
+    void losePower(SimulatedMachine machine) {
+        Optional.ofNullable(programs.remove(machine.number())).ifPresent(DatabaseProgram::end);
+    }
+
+    ModelDatabase model() {
+        return model;
+    }
+
+    boolean hasLog() {
+        return hasLog;
+    }
+
+    int nextTransaction() {
+        return ++transactions;
+    }
+
+    /// Returns whether the database on the machine has or had this state.
+    boolean hasHad(SimulatedMachine machine, Digest state) {
+        return had.contains(Map.entry(machine.number(), state))
+                || Digest.of(Bytes.wrap(recovered(machine))).equals(state);
+    }
+
+    void committed(SimulatedMachine machine, byte[] before, byte[] after, int transaction) {
+        BitSet all = transactionsIn(before);
+        all.set(transaction);
+        had.add(Map.entry(machine.number(), Digest.of(Bytes.wrap(after))));
+        states.put(Digest.of(Bytes.wrap(after)), all);
+    }
+
+    void confirmed(SimulatedMachine machine, int transaction) {
+        simulation.tell(machine, "confirms transaction", transaction);
+        confirmedOn(machine).set(transaction);
+    }
+
+    BitSet confirmedOn(SimulatedMachine machine) {
+        return confirmed.computeIfAbsent(machine.number(), _ -> new BitSet());
+    }
+
+    BitSet transactionsIn(byte[] image) {
+        return (BitSet)
+                states.getOrDefault(Digest.of(Bytes.wrap(image)), new BitSet()).clone();
+    }
+
+    /// Returns the state that a connection on the machine finds.
+    byte[] found(SimulatedMachine machine) {
+        byte[] image = recovered(machine);
+        had.add(Map.entry(machine.number(), Digest.of(Bytes.wrap(image))));
+        if (!states.containsKey(Digest.of(Bytes.wrap(image)))) {
+            violation(machine, "has a state that no writer has committed");
+        }
+        return image;
+    }
+
+    private byte[] recovered(SimulatedMachine machine) {
+        return model.recovered(
+                bytes(machine, DatabaseProgram.MAIN),
+                bytes(machine, DatabaseProgram.JOURNAL),
+                bytes(machine, DatabaseProgram.WAL));
+    }
+
+    private static byte[] bytes(SimulatedMachine machine, RelativePath path) {
+        SimulatedDisk.Inode file = machine.disk().findOrNull(machine.folder(), path);
+        return file == null ? new byte[0] : file.bytes;
+    }
+
+    void violation(SimulatedMachine machine, String text) {
+        simulation.violation("node " + machine.number() + " " + text);
+    }
+
+    void proposed(SimulatedMachine machine, Change change) {
+        if (simulation.isUpgraded()
+                && change.first() instanceof Change.Put put
+                && put.content() instanceof Content.File file
+                && (!states.containsKey(file.digest())
+                        || Companion.of(put.entryPath().name()) != null)) {
+            violation(
+                    machine,
+                    "proposes something other than a committed state for "
+                            + put.entryPath().path());
+        }
+    }
+
+    void judge() {
+        for (SimulatedMachine machine : simulation.machines()) {
+            BitSet lost = new BitSet();
+            confirmed.values().forEach(lost::or);
+            Map<Name, Content> files = new TreeMap<>();
+            Oracle.eachFile(machine.folder(), RelativePath.ROOT, (path, file) -> {
+                if (Companion.of(path.name()) == null) {
+                    byte[] image = path.equals(DatabaseProgram.MAIN) ? found(machine) : file.bytes;
+                    files.put(path.name(), new Content.File(Digest.of(Bytes.wrap(image)), image.length));
+                    lost.andNot(transactionsIn(image));
+                }
+            });
+            Map<Name, Content> wanted = new TreeMap<>();
+            new Catalog(machine.catalogStore())
+                    .walk(view -> view.entriesAfter(EntryId.ROOT, Integer.MAX_VALUE))
+                    .forEach(entry -> wanted.put(entry.name(), entry.content()));
+            if (!files.equals(wanted)) {
+                violation(machine, "has " + files + " instead of " + wanted);
+            }
+            if (!lost.isEmpty()) {
+                violation(machine, "has lost the transactions " + lost);
+            }
+            if (writers.size() == 1 && files.size() > 1) {
+                violation(machine, "has a conflict copy, although only one server has written");
+            }
+        }
+    }
+}

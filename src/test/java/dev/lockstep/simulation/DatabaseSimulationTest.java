@@ -1,0 +1,134 @@
+package dev.lockstep.simulation;
+
+import static dev.lockstep.simulation.DatabaseOracle.at;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.MemoryIndexStore;
+import dev.lockstep.disk.index.Workspace;
+import dev.lockstep.effort.Effort;
+import dev.lockstep.simulation.Script.Happening;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Runs applications with a SQLite database on simulated clusters. [DatabaseOracle] checks every run.
+final class DatabaseSimulationTest {
+    @TempDir
+    private Path snapshots;
+
+    @BeforeAll
+    static void silence() {
+        Soak.silence();
+    }
+
+    @Test
+    void killsAndPowerLossesLoseNoTransaction() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, Effort.of(40, 2000), DatabaseOracle::script)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void staleServerDoesNotDisplaceDaysOfWork(long seed) {
+        List<Script.Line> lines = new ArrayList<>(
+                List.of(at(0, writes(1, 100)), at(10_000, new Happening.CutOff(1)), at(15_000, writes(2, 3))));
+        for (int machine = 1; machine <= 3; machine++) {
+            lines.add(at(
+                    30_000, new Happening.ClockSteps(machine, Duration.ofDays(3).toNanos())));
+        }
+        lines.addAll(List.of(at(35_000, writes(2, 3)), at(60_000, new Happening.Healed())));
+
+        assertDatabaseIsThatOf(2, 1, seed, lines);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void applicationThatOutlastsAnOverlapKeepsTheName(long seed) {
+        assertDatabaseIsThatOf(
+                2,
+                1,
+                seed,
+                List.of(
+                        at(0, writes(1, 20)),
+                        at(8_000, new Happening.CutOff(2)),
+                        at(9_000, writes(2, 50)),
+                        at(15_000, new Happening.Healed())));
+    }
+
+    @Test
+    void applicationTakesTheNameFromAServerThatHasDied() {
+        assertDatabaseIsThatOf(
+                2,
+                2,
+                1,
+                List.of(
+                        at(0, writes(1, 100)),
+                        at(8_000, new Happening.CutOff(2)),
+                        at(9_000, writes(2, 70)),
+                        at(15_000, new Happening.Healed()),
+                        at(19_000, new Happening.PowerLost(1, 0)),
+                        at(100_000, new Happening.Started(1))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void companionsFromAnOlderReleaseAreFoldedIn(long seed) {
+        assertDatabaseIsThatOf(
+                1,
+                0,
+                seed,
+                List.of(
+                        at(0, new Happening.UsesDatabase(1, 20, 500, false, 70 + (int) seed)),
+                        at(20_000, new Happening.Upgraded())));
+    }
+
+    @Test
+    void historyKeepsFewImagesAndAnEarlierTimeFindsOneOfThem() {
+        Catalog catalog =
+                new Catalog(played(1, List.of(at(0, writes(1, 60)))).machine(2).catalogStore());
+
+        List<HistoryRecord> history = catalog.read(view -> view.history(DatabaseProgram.MAIN, 100));
+
+        assertThat(history).hasSize(5).noneMatch(HistoryRecord::isUnfinished);
+        try (Workspace.Scope scope =
+                new FolderIndex(new MemoryIndexStore()).workspace().scope()) {
+            Optional<Entry> earlier =
+                    catalog.walk(view -> view.before(history.get(3).revision().logIndex() - 1, null, scope)
+                            .view()
+                            .find(DatabaseProgram.MAIN));
+            assertThat(earlier.map(Entry::revision)).contains(history.getLast().revision());
+        }
+    }
+
+    private static Happening writes(int machine, int seconds) {
+        return new Happening.UsesDatabase(machine, seconds, 1000, false, 0);
+    }
+
+    private void assertDatabaseIsThatOf(int machine, int copies, long seed, List<Script.Line> lines) {
+        Simulation simulation = played(seed, lines);
+        DatabaseOracle oracle = simulation.databases().orElseThrow();
+
+        assertThat(oracle.transactionsIn(oracle.found(simulation.machine(3))).stream())
+                .containsAll(oracle.confirmedOn(simulation.machine(machine)).stream()
+                        .boxed()
+                        .toList());
+        assertThat(simulation.machine(3).folder().children).hasSize(1 + copies);
+    }
+
+    private Simulation played(long seed, List<Script.Line> lines) {
+        Simulation simulation = Simulation.played(DatabaseOracle.script(seed, lines), snapshots, null);
+        assertThat(simulation.violations()).isEmpty();
+        return simulation;
+    }
+}
