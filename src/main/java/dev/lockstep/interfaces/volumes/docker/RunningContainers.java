@@ -22,7 +22,9 @@ import tools.jackson.databind.json.JsonMapper;
 /// The API of the Docker engine is unsuitable for two reasons. First, containers keep running after the engine
 /// was killed. Second, connecting to the engine's socket makes systemd start the engine, even if an administrator
 /// has stopped it. Thread-safe.
-final class RunningContainers {
+///
+/// @param engineState the `data-root` directory of the Docker engine
+record RunningContainers(Path proc, Path engineState) {
     /// Matches the container id in a cgroup path such as `/docker/ID` or `/system.slice/docker-ID.scope`.
     private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{64}");
 
@@ -30,31 +32,20 @@ final class RunningContainers {
     private static final Pattern LINE = Pattern.compile("[^\n]+");
     private static final int SHORT_ID_LENGTH = 12;
 
-    private final Path proc;
-    private final Path engineState;
-
     /// One line of a mount table.
     ///
     /// @param root the mounted directory, as a path within its file system
-    private record TableLine(String device, String root, String point) {
+    record TableLine(String device, String root, String point) {
         static TableLine parse(String line) {
             String[] words = line.split(" ", -1);
             return new TableLine(words[2], unescaped(words[3]), unescaped(words[4]));
         }
     }
 
-    private record Mounter(String container, TableLine mount) {}
+    record Mounter(String container, TableLine mount) {}
 
     /// The mounts of all containers at one point in time.
-    static final class MountSurvey {
-        private final List<TableLine> own;
-        private final List<Mounter> mounters;
-
-        private MountSurvey(List<TableLine> own, List<Mounter> mounters) {
-            this.own = own;
-            this.mounters = mounters;
-        }
-
+    record MountSurvey(List<TableLine> own, List<Mounter> mounters) {
         /// Returns the containers that have mounted this directory or a path inside it.
         ///
         /// @param directory a path without symlinks
@@ -77,12 +68,6 @@ final class RunningContainers {
                     .distinct()
                     .collect(Collectors.groupingBy(Mounter::container, Collectors.counting()));
         }
-    }
-
-    /// @param engineState the `data-root` directory of the Docker engine
-    RunningContainers(Path proc, Path engineState) {
-        this.proc = proc;
-        this.engineState = engineState;
     }
 
     static RunningContainers ofMachine() {

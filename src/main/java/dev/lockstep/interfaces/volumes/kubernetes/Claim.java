@@ -9,7 +9,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
 /// A PersistentVolumeClaim, as received from the Kubernetes API server.
-record Claim(JsonNode object) {
+record Claim(JsonNode object) implements KubernetesObject {
     /// The key of the volume label that identifies the volume's claim. The value has the form `NAMESPACE/NAME`.
     static final String LABEL = "claim";
     /// The key of the volume label that contains the creation time of the volume's claim.
@@ -35,14 +35,6 @@ record Claim(JsonNode object) {
 
     String namespace() {
         return object.at("/metadata/namespace").asString("");
-    }
-
-    String name() {
-        return object.at("/metadata/name").asString("");
-    }
-
-    String uid() {
-        return object.at("/metadata/uid").asString("");
     }
 
     String className() {

@@ -22,31 +22,18 @@ import tools.jackson.databind.JsonNode;
 ///
 /// The founder keeps its ticket on its own disk until the cluster is created, and then deletes the ticket. A
 /// founder that later loses its state therefore joins the cluster like any other machine.
-final class Formation {
+///
+/// @param name the name of this machine in Kubernetes
+/// @param handed the files that the node's container reads, on the same disk as the node's state
+record Formation(KubernetesApi api, PodNode node, String name, PodFiles handed) {
     private static final String DAEMON_SET = "lockstep";
     private static final String PODS = "?labelSelector=app.kubernetes.io%2Fname%3Dlockstep";
     /// The maximum number of addresses that `lockstep up` accepts.
     private static final int ADDRESSES_MAX = 64;
 
-    private final KubernetesApi api;
-    private final ClusterSecret secret;
-    private final PodNode node;
-    private final String name;
-    private final PodFiles handed;
-
-    /// @param name the name of this machine in Kubernetes
-    /// @param handed the directory for the files that the node's container reads, on the same disk as the node's
-    ///     state
-    Formation(KubernetesApi api, PodNode node, String name, Path handed) {
-        this.api = api;
-        this.secret = new ClusterSecret(api);
-        this.node = node;
-        this.name = name;
-        this.handed = new PodFiles(handed);
-    }
-
     /// @return one line that tells the user why this machine is not a cluster member yet; empty if it is a member
     Optional<String> round() throws IOException, InterruptedException {
+        ClusterSecret secret = new ClusterSecret(api);
         if (node.hasBeenMember()) {
             handed.delete("found");
             handed.delete("ticket");
@@ -101,7 +88,8 @@ final class Formation {
     private ClusterSecret.Terms apply(ClusterSecret.Terms checked) throws IOException, InterruptedException {
         String ticket = read("ticket").orElseGet(() -> name + " " + ClusterSecret.randomText());
         handed.write("ticket", ticket);
-        return secret.change(now -> now.secret().equals(checked.secret()) ? now.foundedBy(ticket) : now);
+        return new ClusterSecret(api)
+                .change(now -> now.secret().equals(checked.secret()) ? now.foundedBy(ticket) : now);
     }
 
     private List<JsonNode> pods() throws IOException, InterruptedException {

@@ -86,7 +86,7 @@ public final class KubernetesDriver implements AutoCloseable {
                 version,
                 mounts,
                 new LastWrites(api, node, site.node()));
-        this.formation = new Formation(api, node, site.node(), site.handed().directory());
+        this.formation = new Formation(api, node, site.node(), site.handed());
         this.gate = new RolloutGate(node, site.node());
         Provisioner provisioner = new Provisioner(api, volumes, node, InstantSource.system());
         DeletedNodes deleted = new DeletedNodes(api, node);

@@ -7,7 +7,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
 /// A Node object, as received from the Kubernetes API server.
-record KubernetesMachine(JsonNode object) {
+record KubernetesMachine(JsonNode object) implements KubernetesObject {
     /// The taints with which the Cluster Autoscaler and Karpenter mark a machine that they are about to delete.
     private static final Set<String> DELETION_TAINTS =
             Set.of("ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted");
@@ -19,7 +19,7 @@ record KubernetesMachine(JsonNode object) {
     /// Returns whether the machine is cordoned or marked for deletion.
     boolean isLeaving() {
         return object.at("/spec/unschedulable").asBoolean(false)
-                || object.path("metadata").hasNonNull("deletionTimestamp")
+                || isDeleted()
                 || object.at("/spec/taints")
                         .valueStream()
                         .anyMatch(taint ->
@@ -28,14 +28,6 @@ record KubernetesMachine(JsonNode object) {
 
     /// Returns a Kubernetes ObjectReference to this Node.
     Map<String, String> reference() {
-        return Map.of(
-                "apiVersion",
-                "v1",
-                "kind",
-                "Node",
-                "name",
-                object.at("/metadata/name").asString(""),
-                "uid",
-                object.at("/metadata/uid").asString(""));
+        return Map.of("apiVersion", "v1", "kind", "Node", "name", name(), "uid", uid());
     }
 }

@@ -9,7 +9,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// A PersistentVolume of this driver, as received from the Kubernetes API server.
-record PersistentVolume(JsonNode object) {
+record PersistentVolume(JsonNode object) implements KubernetesObject {
     static final String COLLECTION = "/api/v1/persistentvolumes";
 
     private static final String MAKER = "pv.kubernetes.io/provisioned-by";
@@ -57,14 +57,6 @@ record PersistentVolume(JsonNode object) {
         return Map.of("metadata", metadata, "spec", spec);
     }
 
-    String name() {
-        return object.at("/metadata/name").asString("");
-    }
-
-    String uid() {
-        return object.at("/metadata/uid").asString("");
-    }
-
     String path() {
         return COLLECTION + "/" + name();
     }
@@ -91,11 +83,6 @@ record PersistentVolume(JsonNode object) {
 
     boolean isBound() {
         return phase().equals("Bound");
-    }
-
-    /// Returns whether somebody has deleted the object, which still exists because of a finalizer.
-    boolean isDeleted() {
-        return object.path("metadata").hasNonNull("deletionTimestamp");
     }
 
     boolean hasFinalizer() {

@@ -3,6 +3,7 @@ package dev.lockstep.interfaces.volumes.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.lockstep.disk.state.PodFiles;
 import dev.lockstep.interfaces.volumes.kubernetes.PodNode.Colleague;
 import dev.lockstep.interfaces.volumes.kubernetes.PodNode.Condition;
 import java.io.IOException;
@@ -45,7 +46,7 @@ final class MembershipTest {
         }
 
         Optional<String> round() throws IOException, InterruptedException {
-            return new Formation(server.client, node, name, handed).round();
+            return new Formation(server.client, node, name, new PodFiles(handed)).round();
         }
 
         boolean mayFound() {
