@@ -237,9 +237,7 @@ public final class NodeOptions {
         if (!Files.exists(file()) || ConfigFile.read(file()).get(SettingsTable.FOLDER) == null) {
             return false;
         }
-        NodeOptions kept = new NodeOptions();
-        kept.settings.add(ConfigFile.read(file()));
-        return Identity.read(kept.home().state()).isPresent();
+        return Identity.read(ofFile(file()).home().state()).isPresent();
     }
 
     private Address namedAddress(Finder otherwise) throws InvalidConfiguration {

@@ -64,13 +64,14 @@ public final class DemoCommand implements Callable<Integer> {
             System.err.println("lockstep: " + malformed.getMessage());
             return ExitCode.WRONG_USAGE;
         }
+        DemoRecord demo = new DemoRecord(data, nodes, raftPort, httpPort);
         LocalNodes cluster = new LocalNodes(data, ports(raftPort), ports(httpPort), options);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(cluster)));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(cluster, demo)));
         try {
-            DemoRecord.requireSameOptions(data, nodes, raftPort, httpPort);
-            DemoRecord.requireNoneRunning(data);
+            demo.requireSameOptions();
+            demo.requireNoneRunning();
             cluster.requirePorts();
-            DemoRecord.claim(data, nodes, raftPort, httpPort);
+            demo.claim();
             isClaimed = true;
             System.out.println("starting " + nodes + (nodes == 1 ? " node ..." : " nodes ..."));
             long startedNanos = System.nanoTime();
@@ -138,10 +139,10 @@ public final class DemoCommand implements Callable<Integer> {
         return ExitCode.FAILED;
     }
 
-    private void stop(LocalNodes cluster) {
+    private void stop(LocalNodes cluster, DemoRecord demo) {
         boolean isAnyStopped = cluster.stop();
         if (isClaimed) {
-            DemoRecord.release(data);
+            demo.release();
         }
         if (isAnyStopped) {
             System.out.println("all nodes have ended; what they hold stays in " + data);

@@ -9,14 +9,12 @@ import java.util.List;
 
 /// Reads and writes two small files in the demo's `.lockstep` directory. The shell scripts read these files too.
 /// `cluster` holds the number of nodes and their ports. `demo.pid` holds the pid of the running demo.
-final class DemoRecord {
+record DemoRecord(Path data, int nodes, int raftPort, int httpPort) {
     private static final String CLUSTER = "cluster";
     private static final String PID = "demo.pid";
 
-    private DemoRecord() {}
-
     /// @throws IOException if another demo is running in the `data` directory
-    static void requireNoneRunning(Path data) throws IOException {
+    void requireNoneRunning() throws IOException {
         Path file = data.resolve(".lockstep").resolve(PID);
         String pid = Files.isReadable(file) ? Files.readString(file).strip() : "";
         // A demo that was killed leaves its pid file behind, and another process may have reused the pid.
@@ -34,9 +32,9 @@ final class DemoRecord {
     /// change, because the members identify each other by their ports.
     ///
     /// @throws IOException if the options differ; the message says how to fix that
-    static void requireSameOptions(Path data, int nodes, int raftPort, int httpPort) throws IOException {
+    void requireSameOptions() throws IOException {
         Path cluster = data.resolve(".lockstep").resolve(CLUSTER);
-        List<String> due = options(nodes, raftPort, httpPort);
+        List<String> due = options();
         List<String> made = Files.isReadable(cluster) ? Files.readAllLines(cluster) : due;
         if (!made.equals(due)) {
             throw new IOException(data + " holds a cluster that was created with " + String.join(", ", made)
@@ -45,19 +43,19 @@ final class DemoRecord {
         }
     }
 
-    private static List<String> options(int nodes, int raftPort, int httpPort) {
+    private List<String> options() {
         return List.of("nodes=" + nodes, "raftPort=" + raftPort, "httpPort=" + httpPort);
     }
 
     /// Writes the pid file of this demo. At the first start, also records the number of nodes and their ports.
-    static void claim(Path data, int nodes, int raftPort, int httpPort) throws IOException {
+    void claim() throws IOException {
         Path states = data.resolve(".lockstep");
         Path cluster = states.resolve(CLUSTER);
         try {
             Files.createDirectories(states);
             Files.setPosixFilePermissions(states, PosixFilePermissions.fromString("rwx------"));
             if (!Files.exists(cluster)) {
-                Files.write(cluster, options(nodes, raftPort, httpPort));
+                Files.write(cluster, options());
             }
             Files.writeString(states.resolve(PID), ProcessHandle.current().pid() + "\n");
         } catch (java.nio.file.FileSystemException failed) {
@@ -65,7 +63,7 @@ final class DemoRecord {
         }
     }
 
-    static void release(Path data) {
+    void release() {
         try {
             Files.deleteIfExists(data.resolve(".lockstep").resolve(PID));
         } catch (IOException left) {

@@ -16,7 +16,11 @@ record TemporaryHome(Path path) implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (Stream<Path> all = Files.walk(path)) {
+        deleteTree(path);
+    }
+
+    static void deleteTree(Path top) throws IOException {
+        try (Stream<Path> all = Files.walk(top)) {
             for (Path one : all.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(one);
             }

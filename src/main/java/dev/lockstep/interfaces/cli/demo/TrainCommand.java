@@ -29,7 +29,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +38,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -70,14 +68,11 @@ public final class TrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try {
-            try (TemporaryHome home =
-                    TemporaryHome.in(Path.of(System.getProperty("java.io.tmpdir")), "lockstep-train")) {
-                try {
-                    runIn(home.path());
-                } finally {
-                    nodes.forEach(Node::close);
-                }
+        try (TemporaryHome home = TemporaryHome.in(Path.of(System.getProperty("java.io.tmpdir")), "lockstep-train")) {
+            try {
+                runIn(home.path());
+            } finally {
+                nodes.forEach(Node::close);
             }
             return ExitCode.OK;
         } catch (IOException | StartRefused failed) {
@@ -235,11 +230,7 @@ public final class TrainCommand implements Callable<Integer> {
     }
 
     private void deleteMany(String directory) throws IOException, InterruptedException {
-        try (Stream<Path> paths = Files.walk(folders.getFirst().resolve(directory))) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
+        TemporaryHome.deleteTree(folders.getFirst().resolve(directory));
         for (Path folder : folders) {
             await("a deletion", folder.resolve(directory), Files::notExists);
         }

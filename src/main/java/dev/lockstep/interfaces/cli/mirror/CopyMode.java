@@ -2,18 +2,18 @@ package dev.lockstep.interfaces.cli.mirror;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.cli.text.ShellWord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Consumer;
 
 /// The permissions of the copy's own directory. A directory that the mirror creates is private until it gets the mode
 /// of the server's directory. After that, and for an existing directory, the administrator decides.
 ///
 /// A file in the private directory holds the server's last known mode, so that each start can compare the two.
-record CopyMode(Path copy, Path file, Consumer<String> tell) {
+record CopyMode(Path copy, Path file) {
     static final String FILE = "mirror-mode";
 
     private static final String CREATED = "created";
@@ -44,11 +44,11 @@ record CopyMode(Path copy, Path file, Consumer<String> tell) {
             }
         } catch (IOException refused) {
             // FAT has no modes, and a full disk must not prevent the deletions that would free it.
-            tell.accept("warning: the mode of the directory cannot be stored: " + refused.getMessage());
+            LogFormat.tell("warning: the mode of the directory cannot be stored: " + refused.getMessage());
         }
         int own = (int) Files.getAttribute(copy, "unix:mode") & (OWNER | OTHERS);
         if ((own & ~serverMode & OTHERS) != 0) {
-            tell.accept("warning: " + copy + " has mode " + Integer.toOctalString(own) + ", which is more open than "
+            LogFormat.tell("warning: " + copy + " has mode " + Integer.toOctalString(own) + ", which is more open than "
                     + octal + " on the server; run: chmod " + octal + " " + ShellWord.of(copy.toString()));
         }
     }

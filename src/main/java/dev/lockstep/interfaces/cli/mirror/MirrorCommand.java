@@ -11,6 +11,7 @@ import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.hooks.HookCommand;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.cli.text.Table;
 import dev.lockstep.interfaces.mirror.Mirror;
 import java.io.IOException;
@@ -146,9 +147,8 @@ public final class MirrorCommand implements Callable<Integer> {
                     new HttpSource(servers, top, directories.mode()),
                     adopts,
                     InstantSource.system(),
-                    MirrorCommand::tell);
-            MirrorRun run =
-                    new MirrorRun(mirror, servers, directories, () -> runHook(mirror.index()), MirrorCommand::tell);
+                    LogFormat::tell);
+            MirrorRun run = new MirrorRun(mirror, servers, directories, () -> runHook(mirror.index()), LogFormat::tell);
             try (Periodic progress = showingProgress(mirror)) {
                 progress.start();
                 if (isOnce) {
@@ -212,7 +212,7 @@ public final class MirrorCommand implements Callable<Integer> {
         Optional<String> failure = command == null
                 ? Optional.empty()
                 : HookCommand.runForMirror(command, directory.toAbsolutePath(), index);
-        failure.ifPresent(why -> tell("the command of --run " + why));
+        failure.ifPresent(why -> LogFormat.tell("the command of --run " + why));
         return failure.isEmpty();
     }
 
@@ -222,7 +222,7 @@ public final class MirrorCommand implements Callable<Integer> {
                 () -> {
                     Mirror.DownloadProgress now = mirror.progress();
                     if (now.bytes() > 0) {
-                        tell(String.format(
+                        LogFormat.tell(String.format(
                                 Locale.ROOT,
                                 "downloading %,d %s: %s of %s (%d %%)",
                                 now.files(),
@@ -234,9 +234,5 @@ public final class MirrorCommand implements Callable<Integer> {
                     return Optional.of(PROGRESS_EVERY);
                 },
                 Throwable::printStackTrace);
-    }
-
-    private static void tell(String line) {
-        System.err.println("lockstep: " + line);
     }
 }

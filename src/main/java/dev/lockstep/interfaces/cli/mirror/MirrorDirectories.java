@@ -10,7 +10,6 @@ import dev.lockstep.disk.ignore.IgnoreRules;
 import dev.lockstep.disk.ignore.IgnoredPaths;
 import dev.lockstep.disk.state.DirectoryLock;
 import dev.lockstep.disk.state.DurableFiles;
-import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.mirror.Mirror;
 import dev.lockstep.interfaces.mirror.MirrorDisk;
 import java.io.IOException;
@@ -67,7 +66,7 @@ record MirrorDirectories(MirrorDisk disk, CopyMode mode, List<DirectoryLock> loc
         if (given != null) {
             requireSameCopy(directory, state);
         }
-        CopyMode mode = new CopyMode(directory, state.resolve(CopyMode.FILE), LogFormat::tell);
+        CopyMode mode = new CopyMode(directory, state.resolve(CopyMode.FILE));
         if (isCreated) {
             mode.noteCreated();
         }

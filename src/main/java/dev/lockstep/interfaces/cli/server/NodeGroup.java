@@ -191,7 +191,7 @@ final class NodeGroup {
                 }
             };
             try {
-                NodeRun.untilStopped(config, options.https(), isFirst, board, this::started, failed, node -> {});
+                new NodeRun(config, options.https(), isFirst, board, this::started).untilStopped(failed, node -> {});
             } catch (InterruptedException stopped) {
                 Throwable cause = removal.get();
                 if (cause != null) {

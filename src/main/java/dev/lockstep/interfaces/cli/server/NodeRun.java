@@ -27,13 +27,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs one node in this process until it is stopped.
-public final class NodeRun {
+///
+/// @param https the settings for API access from other machines; null if the API is only available locally
+/// @param isFirst whether this node serves the first folder of this process
+/// @param started returns true when all nodes of the process have started. It is called only after this node has
+///     started (see [ServiceReport]).
+public record NodeRun(
+        NodeConfig config,
+        @Nullable HttpsConfig https,
+        boolean isFirst,
+        FolderRegistry board,
+        BooleanSupplier started) {
     /// The time limit for stopping the node. After this time, the process exits without recording a clean
     /// shutdown. If the machine then reboots, the node assumes that the power has failed. The limit is long
     /// because the node flushes all written data to disk, but it is below systemd's limit of 90 s.
     private static final long STOP_SECONDS = 80;
-
-    private NodeRun() {}
 
     /// A task that runs while the node is running, for example to print the node's progress.
     @FunctionalInterface
@@ -62,24 +70,14 @@ public final class NodeRun {
         }
     }
 
-    /// @param https the settings for API access from other machines; null if the API is only available locally
     static void inForeground(NodeConfig config, @Nullable HttpsConfig https, Companion companion)
             throws StartRefused, IOException, InterruptedException {
-        untilStopped(config, https, true, FolderRegistry.ofOne(), () -> true, cause -> fail(config, cause), companion);
+        new NodeRun(config, https, true, FolderRegistry.ofOne(), () -> true)
+                .untilStopped(cause -> fail(config, cause), companion);
     }
 
-    /// @param isFirst whether this node serves the first folder of this process
-    /// @param started returns true when all nodes of the process have started. It is called only after this node
-    ///     has started (see [ServiceReport]).
-    /// @param failed  receives the cause if the node cannot continue
-    static void untilStopped(
-            NodeConfig config,
-            @Nullable HttpsConfig https,
-            boolean isFirst,
-            FolderRegistry board,
-            BooleanSupplier started,
-            Consumer<Throwable> failed,
-            Companion companion)
+    /// @param failed receives the cause if the node cannot continue
+    void untilStopped(Consumer<Throwable> failed, Companion companion)
             throws StartRefused, IOException, InterruptedException {
         Thread running = Thread.currentThread();
         Companion beside = companion;
@@ -89,14 +87,14 @@ public final class NodeRun {
                 // During a key renewal, the node is deliberately removed from the cluster, and then has to
                 // restart. Several components may report that removal, even after the restart. Only the first
                 // report triggers the restart.
-                if (!(isRenewed.get() && Node.isRemoval(cause)) && !isRenewal(config, cause)) {
+                if (!(isRenewed.get() && Node.isRemoval(cause)) && !isRenewal(cause)) {
                     failed.accept(cause);
                 } else if (!isRenewed.getAndSet(true)) {
                     running.interrupt();
                 }
             };
             try {
-                runOnce(config, https, isFirst, board, started, ended, beside);
+                runOnce(ended, beside);
             } catch (InterruptedException | IOException stopped) {
                 if (!isRenewed.get() || isEnding()) {
                     throw stopped;
@@ -108,7 +106,7 @@ public final class NodeRun {
         }
     }
 
-    private static boolean isRenewal(NodeConfig config, Throwable cause) {
+    private boolean isRenewal(Throwable cause) {
         try {
             return Node.isRemoval(cause) && KeyRenewal.recordRemoval(config.state());
         } catch (IOException unwritable) {
@@ -121,14 +119,7 @@ public final class NodeRun {
         return !forget(Thread.ofPlatform().unstarted(() -> {}));
     }
 
-    private static void runOnce(
-            NodeConfig config,
-            @Nullable HttpsConfig https,
-            boolean isFirst,
-            FolderRegistry board,
-            BooleanSupplier started,
-            Consumer<Throwable> failed,
-            Companion companion)
+    private void runOnce(Consumer<Throwable> failed, Companion companion)
             throws StartRefused, IOException, InterruptedException {
         CountDownLatch stopped = new CountDownLatch(1);
         Thread running = Thread.currentThread();
