@@ -142,7 +142,7 @@ final class CompleteCommand implements Callable<Integer> {
     private static List<String> paths(ApiClient client, String typed, boolean withDeleted) throws IOException {
         String directory = typed.substring(0, typed.lastIndexOf('/') + 1);
         String start = typed.substring(directory.length());
-        String top = PathResolver.find(directory, Path.of(""), client);
+        String top = PathResolver.find(directory, client);
         // The node returns names in sorted order. Skip the earlier names by starting the listing just before
         // the prefix that the user has typed.
         String after = start.length() < 2 ? "" : start.substring(0, start.offsetByCodePoints(start.length(), -1));

@@ -112,12 +112,8 @@ public final class Volumes {
         remove(name, false);
     }
 
-    /// Removes a volume even if it is in use.
-    public void removeByForce(VolumeName name) throws IOException {
-        remove(name, true);
-    }
-
-    private void remove(VolumeName name, boolean isForced) throws IOException {
+    /// @param isForced whether to remove the volume even if it is in use
+    public void remove(VolumeName name, boolean isForced) throws IOException {
         VolumeRecords.repeat(name, () -> {
             Recorded read = records.read(name, Reading.AGREED).orElse(null);
             if (read == null || read.volume().state() == State.REMOVED) {

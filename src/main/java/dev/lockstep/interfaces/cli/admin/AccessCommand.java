@@ -3,6 +3,7 @@ package dev.lockstep.interfaces.cli.admin;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.client.PathResolver;
@@ -31,32 +32,27 @@ import picocli.CommandLine.Parameters;
         name = "access",
         description = "List or change the credentials that programs on other machines use to access this node's API.",
         subcommands = {AccessCommand.Add.class, AccessCommand.Remove.class})
-public final class AccessCommand implements Callable<Integer> {
+public final class AccessCommand extends ApiCommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Option(names = "--json", description = "Print the API's JSON.")
     private boolean isJson;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            ApiClient.Answer response = client.get("/v1/access");
-            List<Responses.Granted> all =
-                    response.as(Responses.Credentials.class).access();
-            if (isJson) {
-                System.out.println(response.text());
-                return ExitCode.OK;
-            }
-            for (Responses.Granted one : all) {
-                String scope = (one.allServers() != null ? "  on all servers" : "")
-                        + (one.path() == null ? "" : ", only /" + one.path());
-                System.out.printf("%-20s %s%s%n", one.name(), one.role(), scope);
-            }
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        ApiClient.Answer response = client.get("/v1/access");
+        List<Responses.Granted> all = response.as(Responses.Credentials.class).access();
+        if (isJson) {
+            System.out.println(response.text());
             return ExitCode.OK;
-        });
+        }
+        for (Responses.Granted one : all) {
+            String scope = (one.allServers() != null ? "  on all servers" : "")
+                    + (one.path() == null ? "" : ", only /" + one.path());
+            System.out.printf("%-20s %s%s%n", one.name(), one.role(), scope);
+        }
+        return ExitCode.OK;
     }
 
     @Command(
@@ -64,10 +60,7 @@ public final class AccessCommand implements Callable<Integer> {
             description = "Create a credential and print its secret. The secret is not stored. A program sends the"
                     + " secret in the header `Authorization: Bearer SECRET`. An existing credential with the same name"
                     + " is replaced.")
-    static final class Add implements Callable<Integer> {
-        @Mixin
-        private ApiOptions api = new ApiOptions();
-
+    static final class Add extends ApiCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the program or person that will use the credential.")
         private String name = "";
 
@@ -92,24 +85,22 @@ public final class AccessCommand implements Callable<Integer> {
         private @Nullable String path;
 
         @Override
-        public Integer call() throws InterruptedException {
-            return ApiOptions.guarded(() -> {
-                if (path != null && (isForAll || path.isEmpty())) {
-                    throw new IllegalArgumentException(
-                            "--path needs the name of a directory, and cannot be combined with --all-folders");
-                }
-                // Connect to all nodes first, so that nothing is changed if one of them does not respond.
-                List<ApiClient> nodes = new ArrayList<>();
-                for (ApiOptions one : isForAll ? api.ofAllFolders() : List.of(api)) {
-                    nodes.add(one.connect());
-                }
-                try {
-                    System.out.println(isEverywhere || path != null ? addEverywhere(nodes) : add(nodes));
-                    return ExitCode.OK;
-                } catch (ApiClient.Refused refused) {
-                    throw new IOException(refused.getMessage(), refused);
-                }
-            });
+        protected int execute() throws IOException, InterruptedException {
+            if (path != null && (isForAll || path.isEmpty())) {
+                throw new IllegalArgumentException(
+                        "--path needs the name of a directory, and cannot be combined with --all-folders");
+            }
+            // Connect to all nodes first, so that nothing is changed if one of them does not respond.
+            List<ApiClient> nodes = new ArrayList<>();
+            for (ApiOptions one : isForAll ? api.ofAllFolders() : List.of(api)) {
+                nodes.add(one.connect());
+            }
+            try {
+                System.out.println(isEverywhere || path != null ? addEverywhere(nodes) : add(nodes));
+                return ExitCode.OK;
+            } catch (ApiClient.Refused refused) {
+                throw new IOException(refused.getMessage(), refused);
+            }
         }
 
         /// Adds the credential to the cluster of each node, and returns its secret.

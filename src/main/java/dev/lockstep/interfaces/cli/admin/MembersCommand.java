@@ -3,6 +3,7 @@ package dev.lockstep.interfaces.cli.admin;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
@@ -10,9 +11,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,7 +25,7 @@ import picocli.CommandLine.Parameters;
             MembersCommand.MoveVote.class,
             MembersCommand.At.class,
         })
-public final class MembersCommand implements Callable<Integer> {
+public final class MembersCommand extends ApiCommand {
     /// The end of the message that confirms a removal. Scripts match this text.
     public static final String REMOVED = " is no member any more";
 
@@ -35,49 +34,40 @@ public final class MembersCommand implements Callable<Integer> {
     private static final String FORCE =
             "Continue even if the cluster would lose its majority or the last copy of a file.";
 
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
     @Option(names = "--json", description = "Print the API's JSON.")
     private boolean isJson;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            if (isJson) {
-                // The JSON output includes the Lockstep version of each member. This request makes the node
-                // fetch those versions.
-                var _ = client.get("/v1/cluster");
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        if (isJson) {
+            // The JSON output includes the Lockstep version of each member. This request makes the node
+            // fetch those versions.
+            var _ = client.get("/v1/cluster");
+        }
+        ApiClient.Answer response = client.get("/v1/members");
+        List<Responses.ListedMember> members =
+                response.as(Responses.Roster.class).members();
+        if (isJson) {
+            System.out.println(response.text());
+        } else {
+            for (Responses.ListedMember member : members) {
+                System.out.printf(
+                        "%-12s %-22s %-8s store %s%n",
+                        member.node(),
+                        member.address(),
+                        member.witness() ? "witness" : member.votes() ? "votes" : member.reader() ? "reads" : "learns",
+                        member.store());
             }
-            ApiClient.Answer response = client.get("/v1/members");
-            List<Responses.ListedMember> members =
-                    response.as(Responses.Roster.class).members();
-            if (isJson) {
-                System.out.println(response.text());
-            } else {
-                for (Responses.ListedMember member : members) {
-                    System.out.printf(
-                            "%-12s %-22s %-8s store %s%n",
-                            member.node(),
-                            member.address(),
-                            member.witness()
-                                    ? "witness"
-                                    : member.votes() ? "votes" : member.reader() ? "reads" : "learns",
-                            member.store());
-                }
-            }
-            return ExitCode.OK;
-        });
+        }
+        return ExitCode.OK;
     }
 
     @Command(
             name = "remove",
             description = "Copy the files of NODE to the other members, then remove NODE from the cluster. The folder"
                     + " on NODE is left unchanged and is no longer replicated.")
-    static final class Remove implements Callable<Integer> {
-        @Mixin
-        private ApiOptions api = new ApiOptions();
-
+    static final class Remove extends ApiCommand {
         @Parameters(paramLabel = "NODE", description = "Name of the node.")
         private String node = "";
 
@@ -85,8 +75,8 @@ public final class MembersCommand implements Callable<Integer> {
         private boolean isForced;
 
         @Override
-        public Integer call() throws InterruptedException {
-            return api.run(client -> remove(client, node, isForced));
+        protected int execute() throws IOException, InterruptedException {
+            return remove(api.connect(), node, isForced);
         }
     }
 
@@ -94,10 +84,7 @@ public final class MembersCommand implements Callable<Integer> {
             name = "replace",
             description = "Allow NODE to rejoin the cluster with an empty state directory. Use this command if NODE"
                     + " has lost its state directory.")
-    static final class Replace implements Callable<Integer> {
-        @Mixin
-        private ApiOptions api = new ApiOptions();
-
+    static final class Replace extends ApiCommand {
         @Parameters(paramLabel = "NODE", description = "Name of the node.")
         private String node = "";
 
@@ -105,7 +92,7 @@ public final class MembersCommand implements Callable<Integer> {
         private boolean isForced;
 
         @Override
-        public Integer call() throws InterruptedException {
+        protected int execute() throws IOException, InterruptedException {
             return api.submit(
                     "/v1/members/replace",
                     new RequestBodies.Dismiss(node, isForced),
@@ -119,10 +106,7 @@ public final class MembersCommand implements Callable<Integer> {
             name = "transfer-vote",
             description = "Make the reader TO a voter, and make the voter FROM a reader once the other servers have"
                     + " copied its files and old versions. The cluster tolerates one failure throughout.")
-    static final class MoveVote implements Callable<Integer> {
-        @Mixin
-        private ApiOptions api = new ApiOptions();
-
+    static final class MoveVote extends ApiCommand {
         @Parameters(index = "0", paramLabel = "FROM", description = "Name of a server that votes.")
         private String from = "";
 
@@ -130,7 +114,7 @@ public final class MembersCommand implements Callable<Integer> {
         private String to = "";
 
         @Override
-        public Integer call() throws InterruptedException {
+        protected int execute() throws IOException, InterruptedException {
             return api.submit(
                     "/v1/members/transfer-vote",
                     new RequestBodies.TransferVote(from, to),
@@ -143,10 +127,7 @@ public final class MembersCommand implements Callable<Integer> {
             name = "address",
             description = "Set the address of NODE. A node normally announces its own address when it starts, so you"
                     + " need this command only if NODE cannot reach any member.")
-    static final class At implements Callable<Integer> {
-        @Mixin
-        private ApiOptions api = new ApiOptions();
-
+    static final class At extends ApiCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node.")
         private String node = "";
 
@@ -154,7 +135,7 @@ public final class MembersCommand implements Callable<Integer> {
         private String address = "";
 
         @Override
-        public Integer call() throws InterruptedException {
+        protected int execute() throws IOException, InterruptedException {
             return api.submit(
                     "/v1/members/address",
                     new RequestBodies.Readdress(node, address),

@@ -3,16 +3,14 @@ package dev.lockstep.interfaces.cli.admin;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.config.OwnerKinds;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -20,12 +18,9 @@ import picocli.CommandLine.Parameters;
         name = "owners",
         description =
                 "Show whether the cluster replicates file owners by name or by numeric id, or switch permanently to numeric ids.")
-public final class OwnersCommand implements Callable<Integer> {
+public final class OwnersCommand extends ApiCommand {
     private static final Duration AGREE_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration CONVERT_TIMEOUT = Duration.ofHours(12);
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Parameters(
             arity = "0..1",
@@ -41,15 +36,13 @@ public final class OwnersCommand implements Callable<Integer> {
     private boolean isConverting;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return ApiOptions.guarded(() -> {
-            boolean isNumbers = !kind.isEmpty() && OwnerKinds.isNumbers(kind);
-            if (isConverting && !isNumbers) {
-                throw new IllegalArgumentException(
-                        "--convert can be used only with `numbers`; run: lockstep owners numbers --convert");
-            }
-            return isNumbers ? agree(api.connect()) : show(api.connect());
-        });
+    protected int execute() throws IOException, InterruptedException {
+        boolean isNumbers = !kind.isEmpty() && OwnerKinds.isNumbers(kind);
+        if (isConverting && !isNumbers) {
+            throw new IllegalArgumentException(
+                    "--convert can be used only with `numbers`; run: lockstep owners numbers --convert");
+        }
+        return isNumbers ? agree(api.connect()) : show(api.connect());
     }
 
     private int show(ApiClient client) throws IOException {

@@ -2,27 +2,22 @@ package dev.lockstep.interfaces.cli.admin;
 
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
-import dev.lockstep.interfaces.cli.text.ExitCode;
-import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.overview.ClusterView;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
+import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "resume",
         description = "Resume replication on a halted server. A server halts if too many files are missing from its"
                 + " folder, or if the folder was restored to an older state.")
-public final class ResumeCommand implements Callable<Integer> {
+public final class ResumeCommand extends ApiCommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Option(
             names = "--deletions",
@@ -41,32 +36,30 @@ public final class ResumeCommand implements Callable<Integer> {
     private boolean isRollback;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int execute() throws IOException, InterruptedException {
         if (Stream.of(isDeletions, isRestore, isRollback)
                         .filter(isGiven -> isGiven)
                         .count()
                 != 1) {
-            LogFormat.tell(
+            throw new IllegalArgumentException(
                     "specify exactly one option: --restore (fetch the missing files again), --deletions (delete the"
                             + " missing files on all servers) or --rollback (roll all servers back to the state of"
                             + " this folder)");
-            return ExitCode.WRONG_USAGE;
         }
-        return api.runOnAll(nodes -> {
-            for (ApiClient node : nodes) {
-                if (node.status().deletionsHalted() != null) {
-                    return resume(node);
-                }
+        List<ApiClient> nodes = api.connectAll();
+        for (ApiClient node : nodes) {
+            if (node.status().deletionsHalted() != null) {
+                return resume(node);
             }
-            for (ClusterView.Row other : nodes.getFirst().cluster().nodes()) {
-                if (other.halted()) {
-                    LogFormat.tell("replication is not halted on this server. Run this command on the halted server, "
-                            + other.node());
-                    return ExitCode.FAILED;
-                }
+        }
+        for (ClusterView.Row other : nodes.getFirst().cluster().nodes()) {
+            if (other.halted()) {
+                throw new IOException(
+                        "replication is not halted on this server. Run this command on the halted server, "
+                                + other.node());
             }
-            return resume(nodes.getFirst());
-        });
+        }
+        return resume(nodes.getFirst());
     }
 
     private int resume(ApiClient node) throws IOException {

@@ -5,7 +5,7 @@ import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.history.verify.SyncReport;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.ExitCode;
@@ -13,15 +13,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "sync", description = "Wait until all changes made in the node's folder so far are committed.")
-public final class SyncCommand implements Callable<Integer> {
+public final class SyncCommand extends ApiCommand {
     private static final Duration FIRST_ROUND = Duration.ofSeconds(5);
     /// With `--from-all`, the command stops sending requests when less than this time remains until its timeout.
     /// The other servers need at least this long to respond.
@@ -31,9 +29,6 @@ public final class SyncCommand implements Callable<Integer> {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
     /// The longest timeout that the API accepts for one request.
     private static final Duration ROUND_MAX = Duration.ofHours(1);
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Option(names = "--all", description = "Also wait until every node has written the changes to its folder.")
     private boolean isEverywhere;
@@ -65,25 +60,21 @@ public final class SyncCommand implements Callable<Integer> {
                     + " writes through mmap.")
     private boolean isScan;
 
-    @Option(
-            names = "--timeout",
-            converter = Amount.Seconds.class,
-            description = "Timeout in seconds, or with a unit such as 5m (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--timeout", converter = Amount.Seconds.class, description = TIMEOUT_HELP)
     private int timeoutSeconds = 30;
 
     @Option(names = "--json", description = "Print the API's JSON.")
     private boolean isJson;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int execute() throws IOException, InterruptedException {
         if (isFromAll ? isEverywhere || isUp : path != null) {
-            System.err.println(
+            throw new IllegalArgumentException(
                     isFromAll
-                            ? "lockstep: --from-all cannot be combined with --all or --up: give one of them"
-                            : "lockstep: a path requires --from-all: add that option, or omit " + path);
-            return ExitCode.WRONG_USAGE;
+                            ? "--from-all cannot be combined with --all or --up: give one of them"
+                            : "a path requires --from-all: add that option, or omit " + path);
         }
-        return api.run(isFromAll ? this::gather : this::commit);
+        return isFromAll ? gather(api.connect()) : commit(api.connect());
     }
 
     /// Implements `--from-all`, which waits for the changes from all reachable servers. Repeats the request with

@@ -2,7 +2,7 @@ package dev.lockstep.interfaces.cli.admin;
 
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.node.status.EditTrace;
@@ -12,20 +12,15 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "trace",
         description = "Show how long each stage of replication took on each node, for the most recent edits of a file.")
-public final class TraceCommand implements Callable<Integer> {
+public final class TraceCommand extends ApiCommand {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Parameters(paramLabel = "PATH", description = "Path in the folder.")
     private String path = "";
@@ -34,33 +29,31 @@ public final class TraceCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            ApiClient.Answer response = client.get("/v1/trace/" + PathArgument.uri(path, client));
-            List<EditTrace.TracedStage> stages =
-                    response.as(Responses.Stages.class).stages();
-            printServers(client);
-            if (stages.isEmpty()) {
-                System.err.println("lockstep: no node has a trace of " + path
-                        + ": only the last few thousand changes can be traced");
-                return ExitCode.NOT_FOUND;
-            }
-            if (isJson) {
-                System.out.println(response.text());
-                return ExitCode.OK;
-            }
-            System.out.printf("%-14s %-12s %-8s %12s%n", "ENDED", "NODE", "STAGE", "TOOK");
-            for (EditTrace.TracedStage stage : stages) {
-                System.out.printf(
-                        Locale.ROOT,
-                        "%-14s %-12s %-8s %9.1f ms%n",
-                        TIME.format(Instant.ofEpochMilli(stage.ended()).atZone(ZoneId.systemDefault())),
-                        stage.node(),
-                        stage.stage(),
-                        stage.tookMillis());
-            }
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        ApiClient.Answer response = client.get("/v1/trace/" + PathArgument.uri(path, client));
+        List<EditTrace.TracedStage> stages = response.as(Responses.Stages.class).stages();
+        printServers(client);
+        if (stages.isEmpty()) {
+            System.err.println(
+                    "lockstep: no node has a trace of " + path + ": only the last few thousand changes can be traced");
+            return ExitCode.NOT_FOUND;
+        }
+        if (isJson) {
+            System.out.println(response.text());
             return ExitCode.OK;
-        });
+        }
+        System.out.printf("%-14s %-12s %-8s %12s%n", "ENDED", "NODE", "STAGE", "TOOK");
+        for (EditTrace.TracedStage stage : stages) {
+            System.out.printf(
+                    Locale.ROOT,
+                    "%-14s %-12s %-8s %9.1f ms%n",
+                    TIME.format(Instant.ofEpochMilli(stage.ended()).atZone(ZoneId.systemDefault())),
+                    stage.node(),
+                    stage.stage(),
+                    stage.tookMillis());
+        }
+        return ExitCode.OK;
     }
 
     /// Prints the state of the file on each server. The lines go to standard error, so that scripts that read

@@ -1,23 +1,17 @@
 package dev.lockstep.interfaces.cli.admin;
 
 import dev.lockstep.interfaces.api.json.RequestBodies;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
-import dev.lockstep.interfaces.cli.text.ExitCode;
-import dev.lockstep.interfaces.cli.text.LogFormat;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "transfer-leader",
         description = "Make NODE the leader until the next election, or permanently with --pin.")
-public final class TransferLeaderCommand implements Callable<Integer> {
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
+public final class TransferLeaderCommand extends ApiCommand {
     @Parameters(arity = "0..1", paramLabel = "NODE", description = "Name of the new leader.")
     private String node = "";
 
@@ -30,10 +24,10 @@ public final class TransferLeaderCommand implements Callable<Integer> {
     private boolean isUnpinned;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int execute() throws IOException, InterruptedException {
         if (isUnpinned ? isPinned || !node.isEmpty() : node.isEmpty()) {
-            LogFormat.tell("specify either the NODE that should become the leader, or --unpin without other arguments");
-            return ExitCode.WRONG_USAGE;
+            throw new IllegalArgumentException(
+                    "specify either the NODE that should become the leader, or --unpin without other arguments");
         }
         if (isUnpinned) {
             return api.submit(

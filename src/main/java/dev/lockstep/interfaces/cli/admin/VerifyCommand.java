@@ -5,30 +5,25 @@ import dev.lockstep.history.verify.TreeState;
 import dev.lockstep.history.verify.VerifyReport;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.StringJoiner;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "verify",
         description = "Check that all nodes have the same files and the same catalog (the replicated"
                 + " list of files), and list any differences.")
-public final class VerifyCommand implements Callable<Integer> {
+public final class VerifyCommand extends ApiCommand {
     private static final Duration STEP = Duration.ofSeconds(2);
     /// How long the client waits for the node's response. This is very long because the node enforces its own
     /// timeouts, which grow with the size of the folder.
     private static final Duration ANSWER_MAX = Duration.ofHours(4);
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Option(names = "--json", description = "Print the API's JSON.")
     private boolean isJson;
@@ -39,16 +34,15 @@ public final class VerifyCommand implements Callable<Integer> {
     private boolean isDeep;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            System.err.println("lockstep: comparing all folders ...");
-            ApiClient.Answer response = isDeep
-                    ? deep(client)
-                    : client.post("/v1/verify", new RequestBodies.Verify(false, false, null), ANSWER_MAX);
-            VerifyReport report = response.as(VerifyReport.class);
-            System.out.println(isJson ? response.text() : text(report));
-            return report.same() ? ExitCode.OK : ExitCode.FAILED;
-        });
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        System.err.println("lockstep: comparing all folders ...");
+        ApiClient.Answer response = isDeep
+                ? deep(client)
+                : client.post("/v1/verify", new RequestBodies.Verify(false, false, null), ANSWER_MAX);
+        VerifyReport report = response.as(VerifyReport.class);
+        System.out.println(isJson ? response.text() : text(report));
+        return report.same() ? ExitCode.OK : ExitCode.FAILED;
     }
 
     /// Implements `--deep`. Polls the node and prints the progress until all nodes have read all their files.

@@ -2,19 +2,16 @@ package dev.lockstep.interfaces.cli.admin;
 
 import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,12 +19,9 @@ import picocli.CommandLine.Parameters;
         name = "wait",
         description = "Wait until this server's folder has all changes up to the given log index. Use the index that"
                 + " `lockstep sync` prints. The command lists any files that the server cannot write.")
-public final class WaitCommand implements Callable<Integer> {
+public final class WaitCommand extends ApiCommand {
     /// The maximum time that a single request waits. The value is below the API's limit for one request.
     private static final int STEP_SECONDS_MAX = 20;
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Parameters(index = "0", paramLabel = "INDEX", description = "The log index to wait for.")
     private long index;
@@ -42,35 +36,29 @@ public final class WaitCommand implements Callable<Integer> {
     @Option(names = "--strict", description = "Fail unless this server can write all files before the timeout.")
     private boolean isStrict;
 
-    @Option(
-            names = "--timeout",
-            converter = Amount.Seconds.class,
-            description = "Timeout in seconds, or with a unit such as 5m (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--timeout", converter = Amount.Seconds.class, description = TIMEOUT_HELP)
     private int timeoutSeconds = 30;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            long deadline = System.nanoTime() + timeoutSeconds * 1_000_000_000L;
-            StringBuilder wanted = new StringBuilder(isStrict || !paths.isEmpty() ? "&strict=true" : "");
-            for (String path : paths) {
-                wanted.append("&path=")
-                        .append(URLEncoder.encode(
-                                PathResolver.find(path, Path.of(""), client), StandardCharsets.UTF_8));
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        long deadline = System.nanoTime() + timeoutSeconds * 1_000_000_000L;
+        StringBuilder wanted = new StringBuilder(isStrict || !paths.isEmpty() ? "&strict=true" : "");
+        for (String path : paths) {
+            wanted.append("&path=").append(URLEncoder.encode(PathResolver.find(path, client), StandardCharsets.UTF_8));
+        }
+        while (true) {
+            long left = Math.max(0, Math.ceilDiv(deadline - System.nanoTime(), 1_000_000_000L));
+            ApiClient.Answer answer =
+                    client.get("/v1/placed/" + index + "?wait=" + Math.min(left, STEP_SECONDS_MAX) + wanted);
+            if (answer.statusCode() == 204) {
+                list(client);
+                return ExitCode.OK;
             }
-            while (true) {
-                long left = Math.max(0, Math.ceilDiv(deadline - System.nanoTime(), 1_000_000_000L));
-                ApiClient.Answer answer =
-                        client.get("/v1/placed/" + index + "?wait=" + Math.min(left, STEP_SECONDS_MAX) + wanted);
-                if (answer.statusCode() == 204) {
-                    list(client);
-                    return ExitCode.OK;
-                }
-                if (answer.statusCode() != 504 || left == 0) {
-                    return ApiOptions.refused(answer.refusal());
-                }
+            if (answer.statusCode() != 504 || left == 0) {
+                throw answer.refusal();
             }
-        });
+        }
     }
 
     private static void list(ApiClient client) throws IOException {

@@ -387,14 +387,22 @@ public final class ApiClient {
         return content(send("GET", path, "", "", OPEN_TIMEOUT));
     }
 
-    /// @param fields additional HTTP header fields, each terminated by CRLF
-    Answer put(String path, String fields, byte[] content) throws IOException {
-        return whole(send("PUT", path, fields, content, ANSWER_TIMEOUT));
+    Answer put(String path) throws IOException {
+        return whole(send("PUT", path, "", "", ANSWER_TIMEOUT));
     }
 
-    /// @param fields additional HTTP header fields, each terminated by CRLF
-    Answer delete(String path, String fields) throws IOException {
-        return whole(send("DELETE", path, fields, "", OPEN_TIMEOUT));
+    /// @param revision the revision that the file must have, or null if the file must not exist
+    Answer replace(String path, @Nullable String revision, String text) throws IOException {
+        String condition = revision == null ? "If-None-Match: *\r\n" : ifMatch(revision);
+        return whole(send("PUT", path, condition, text, ANSWER_TIMEOUT));
+    }
+
+    Answer delete(String path, String revision) throws IOException {
+        return whole(send("DELETE", path, ifMatch(revision), "", OPEN_TIMEOUT));
+    }
+
+    private static String ifMatch(String revision) {
+        return "If-Match: \"" + revision + "\"\r\n";
     }
 
     /// Sends a POST request and returns the response body as a stream, so that the caller can read it as it
@@ -411,19 +419,16 @@ public final class ApiClient {
     }
 
     private Answer post(String path, Record asked, Duration timeout, @Nullable String ifMatch) throws IOException {
-        String fields = JSON + (ifMatch == null ? "" : "If-Match: \"" + ifMatch + "\"\r\n");
+        String fields = JSON + (ifMatch == null ? "" : ifMatch(ifMatch));
         try (ProgressLine _ = new ProgressLine(this::work)) {
             return whole(send("POST", path, fields, RecordJson.write(asked), timeout.plusSeconds(10)));
         }
     }
 
+    /// @param fields additional HTTP header fields, each terminated by CRLF
     private OpenAnswer send(String method, String path, String fields, String body, Duration timeout)
             throws IOException {
-        return send(method, path, fields, body.getBytes(StandardCharsets.UTF_8), timeout);
-    }
-
-    private OpenAnswer send(String method, String path, String fields, byte[] content, Duration timeout)
-            throws IOException {
+        byte[] content = body.getBytes(StandardCharsets.UTF_8);
         // The node requires a loopback name in the Host header, even for requests on the Unix socket.
         String host = node instanceof UnixDomainSocketAddress ? "localhost" : address.toString();
         String head = method + " " + URI.create(path) + " HTTP/1.1\r\nHost: " + host + "\r\n" + fields

@@ -53,7 +53,7 @@ public final class ApiOptions {
         return () -> ApiClient.connect(api, data, selected);
     }
 
-    List<ApiClient> connectAll() throws IOException, InterruptedException {
+    public List<ApiClient> connectAll() throws IOException, InterruptedException {
         return ApiClient.connectAll(api, data, selected());
     }
 
@@ -223,8 +223,9 @@ public final class ApiOptions {
     }
 
     /// Sends a POST request and prints the result with [#print].
-    public int submit(String path, Record asked, Duration timeout, String done) throws InterruptedException {
-        return run(client -> print(client.post(path, asked, timeout), done));
+    public int submit(String path, Record asked, Duration timeout, String done)
+            throws IOException, InterruptedException {
+        return print(connect().post(path, asked, timeout), done);
     }
 
     /// Prints the success message `done`. If the node's response contains a text for the user, such as a command

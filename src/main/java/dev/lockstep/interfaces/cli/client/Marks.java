@@ -4,7 +4,6 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.SavedText;
 import dev.lockstep.history.query.Listing;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -83,9 +82,7 @@ public final class Marks {
     /// again and retry.
     public boolean add(String name, String logIndex) throws IOException {
         lines.add(name + " " + logIndex + " " + Instant.now().truncatedTo(ChronoUnit.SECONDS));
-        String condition = revision == null ? "If-None-Match: *\r\n" : "If-Match: \"" + revision + "\"\r\n";
-        ApiClient.Answer answer = client.put(
-                "/v1/files/" + FILE, condition, (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
+        ApiClient.Answer answer = client.replace("/v1/files/" + FILE, revision, String.join("\n", lines) + "\n");
         if (answer.statusCode() != 200 && answer.statusCode() != 201 && answer.statusCode() != 412) {
             required(answer);
         }

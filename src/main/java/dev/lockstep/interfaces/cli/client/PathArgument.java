@@ -2,7 +2,7 @@ package dev.lockstep.interfaces.cli.client;
 
 import dev.lockstep.base.model.Escaped;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,12 +34,12 @@ public record PathArgument(String uri, Optional<String> revision) {
 
     /// Parses an argument, and resolves its path with [PathResolver].
     public static PathArgument parse(String text, ApiClient client) throws IOException {
-        return parse(text, path -> PathResolver.find(path, Path.of(""), client));
+        return parse(text, path -> PathResolver.find(path, client));
     }
 
     /// Resolves a path that has no revision suffix, and percent-encodes it for the API.
     public static String uri(String text, ApiClient client) throws IOException {
-        return encode(PathResolver.find(text, Path.of(""), client));
+        return encode(PathResolver.find(text, client));
     }
 
     public static String encode(String path) {
@@ -50,14 +50,10 @@ public record PathArgument(String uri, Optional<String> revision) {
             if (isPlain) {
                 uri.append((char) value);
             } else {
-                uri.append('%').append(digit(value >> 4)).append(digit(value & 0xf));
+                uri.append('%').append(HexFormat.of().withUpperCase().toHexDigits(each));
             }
         }
         return uri.toString();
-    }
-
-    private static char digit(int value) {
-        return Character.toUpperCase(Character.forDigit(value, 16));
     }
 
     /// Returns the query string that selects the revision. If `isLocal` is set, the query also tells the node to

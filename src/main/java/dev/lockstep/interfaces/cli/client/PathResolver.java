@@ -52,6 +52,10 @@ public final class PathResolver {
         return find(typed, current, client, Use.ORDINARY);
     }
 
+    public static String find(String typed, ApiClient client) throws IOException {
+        return find(typed, Path.of(""), client);
+    }
+
     /// Like [#find], for commands that cannot be undone or that grant access.
     ///
     /// @throws IllegalArgumentException if the path can have two meanings

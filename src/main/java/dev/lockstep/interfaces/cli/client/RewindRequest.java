@@ -57,10 +57,7 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
             System.out.println(last);
         }
         if (result.undo() == null) {
-            System.err.println("lockstep: the rewind was interrupted after " + result.done() + " of "
-                    + result.of() + " changes: "
-                    + Objects.toString(result.error(), "the node closed the connection")
-                    + "; run the same command again to continue");
+            System.err.println("lockstep: " + interruption(result));
             return ExitCode.NOT_IN_TIME;
         }
         if (!isJson) {
@@ -73,6 +70,12 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
             showLeft(result);
         }
         return ExitCode.OK;
+    }
+
+    static String interruption(Responses.Rewound result) {
+        return "the rewind was interrupted after " + result.done() + " of " + result.of() + " changes: "
+                + Objects.toString(result.error(), "the node closed the connection")
+                + "; run the same command again to continue";
     }
 
     /// Reads a streamed response to its end while showing progress, and returns the last line that was received.

@@ -15,30 +15,22 @@ import dev.lockstep.interfaces.volumes.NodeApi;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
 /// Gives the drivers and commands for container volumes access to a node through the HTTP API. Each operation
 /// opens a new connection, because the node may have restarted.
-public final class VolumeNode implements NodeApi {
+public record VolumeNode(ApiClient.Connection connection) implements NodeApi {
     private static final Duration ASK_AGAIN = Duration.ofMillis(250);
     /// How much longer the client waits than the timeout that it sends to the node. After that timeout, the node
     /// still needs time to check which peers are alive and to collect late replies.
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
     /// The maximum number of entries that a node returns in one response.
     private static final int PAGE = 10_000;
-
-    private final ApiClient.Connection connection;
-
-    public VolumeNode(ApiClient.Connection connection) {
-        this.connection = connection;
-    }
 
     private ApiClient client() throws IOException {
         try {
@@ -116,8 +108,7 @@ public final class VolumeNode implements NodeApi {
 
     @Override
     public boolean replace(String path, Optional<String> revision, String text) throws IOException {
-        String condition = revision.map(VolumeNode::ifMatch).orElse("If-None-Match: *\r\n");
-        ApiClient.Answer answer = client().put(uri("files", path), condition, text.getBytes(StandardCharsets.UTF_8));
+        ApiClient.Answer answer = client().replace(uri("files", path), revision.orElse(null), text);
         if (answer.statusCode() == HTTP_PRECON_FAILED) {
             return false;
         }
@@ -136,7 +127,7 @@ public final class VolumeNode implements NodeApi {
     }
 
     private void makeDirectory(String path, String query) throws IOException {
-        ApiClient.Answer answer = client().put(uri("directories", path) + query, "", new byte[0]);
+        ApiClient.Answer answer = client().put(uri("directories", path) + query);
         if (answer.statusCode() != HTTP_CONFLICT || !isDirectory(path)) {
             answer.requireSuccess();
         }
@@ -149,7 +140,7 @@ public final class VolumeNode implements NodeApi {
     @Override
     public boolean deleteDirectory(String path, String revision, long until) throws IOException {
         while (true) {
-            ApiClient.Answer answer = client().delete(uri("directories", path) + "?until=" + until, ifMatch(revision));
+            ApiClient.Answer answer = client().delete(uri("directories", path) + "?until=" + until, revision);
             int status = answer.statusCode();
             if (status == HTTP_NOT_FOUND || status == HTTP_PRECON_FAILED || status == HTTP_CONFLICT) {
                 return status == HTTP_NOT_FOUND;
@@ -187,10 +178,7 @@ public final class VolumeNode implements NodeApi {
         try (InputStream lines = client().openPost(uri("rewind", path), asked)) {
             Responses.Rewound result = ApiClient.read(RewindRequest.last(lines), Responses.Rewound.class);
             if (result.undo() == null) {
-                throw new IOException("the rewind was interrupted after " + result.done() + " of " + result.of()
-                        + " changes: "
-                        + Objects.toString(result.error(), "the node closed the connection")
-                        + "; run the same command again to continue");
+                throw new IOException(RewindRequest.interruption(result));
             }
             RewindRequest.showLeft(result);
         } catch (ApiClient.Refused refused) {
@@ -207,9 +195,5 @@ public final class VolumeNode implements NodeApi {
 
     private static String query(Reading reading) {
         return "?consistency=" + (reading == Reading.LOCAL ? "local" : "linearizable");
-    }
-
-    private static String ifMatch(String revision) {
-        return "If-Match: \"" + revision + "\"\r\n";
     }
 }

@@ -4,25 +4,17 @@ import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.cli.client.PathArgument;
-import dev.lockstep.interfaces.cli.client.VolumeOption;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.ProgressLine;
+import java.io.IOException;
 import java.io.InputStream;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "cat", description = "Write a file, or an old revision of it, to standard output.")
-public final class CatCommand implements Callable<Integer> {
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
-    @Mixin
-    private VolumeOption volume = new VolumeOption();
-
+public final class CatCommand extends PathCommand {
     @Parameters(
             paramLabel = "PATH[@REV]",
             description = "Path in the folder. Without REV, the current revision is printed.")
@@ -34,35 +26,30 @@ public final class CatCommand implements Callable<Integer> {
             description = "Print the file as it was at an earlier point in time.")
     private @Nullable String at;
 
-    @Option(
-            names = "--local",
-            description = "Answer from this node's data alone. This works without a majority, but the result may be"
-                    + " out of date.")
+    @Option(names = "--local", description = LOCAL_HELP)
     private boolean isLocal;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            path = volume.resolve(path, client);
-            PathArgument asked = PathArgument.parse(path, client);
-            if (at != null && asked.revision().isPresent()) {
-                System.err.println("lockstep: specify either a revision or --at, not both");
-                return ExitCode.WRONG_USAGE;
-            }
-            String query = at == null
-                    ? asked.query(isLocal)
-                    : "?at=" + Moment.of(at, client) + (isLocal ? "&consistency=local" : "");
-            InputStream body;
-            try (ProgressLine _ = new ProgressLine(() -> "locating and verifying the file's content")) {
-                body = client.open("/v1/files/" + asked.uri() + query);
-            } catch (ApiClient.Refused refused) {
-                return ApiOptions.unread(refused);
-            }
-            try (body) {
-                body.transferTo(System.out);
-                System.out.flush();
-                return System.out.checkError() ? ExitCode.FAILED : ExitCode.OK;
-            }
-        });
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        path = volume.resolve(path, client);
+        PathArgument asked = PathArgument.parse(path, client);
+        if (at != null && asked.revision().isPresent()) {
+            throw new IllegalArgumentException("specify either a revision or --at, not both");
+        }
+        String query = at == null
+                ? asked.query(isLocal)
+                : "?at=" + Moment.of(at, client) + (isLocal ? "&consistency=local" : "");
+        InputStream body;
+        try (ProgressLine _ = new ProgressLine(() -> "locating and verifying the file's content")) {
+            body = client.open("/v1/files/" + asked.uri() + query);
+        } catch (ApiClient.Refused refused) {
+            return ApiOptions.unread(refused);
+        }
+        try (body) {
+            body.transferTo(System.out);
+            System.out.flush();
+            return System.out.checkError() ? ExitCode.FAILED : ExitCode.OK;
+        }
     }
 }

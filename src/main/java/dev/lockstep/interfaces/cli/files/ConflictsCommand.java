@@ -5,7 +5,7 @@ import dev.lockstep.history.edit.Conflict;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.text.ExitCode;
@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,49 +28,41 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "conflicts", description = "List the conflict copies.", subcommands = ConflictsCommand.Settle.class)
-public final class ConflictsCommand implements Callable<Integer> {
+public final class ConflictsCommand extends ApiCommand {
     public static final List<String> CHOICES = List.of("file", "copy", "both");
     private static final String ALL = "/v1/conflicts?limit=20000";
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Option(names = "--json", description = "Print the API's JSON.")
     private boolean isJson;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            ApiClient.Answer answer = client.get(ALL);
-            if (isJson) {
-                System.out.println(answer.text());
-            } else {
-                answer.as(Responses.Copies.class).conflicts().forEach(one -> System.out.println(one.copy()));
-            }
-            return ExitCode.OK;
-        });
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        ApiClient.Answer answer = client.get(ALL);
+        if (isJson) {
+            System.out.println(answer.text());
+        } else {
+            answer.as(Responses.Copies.class).conflicts().forEach(one -> System.out.println(one.copy()));
+        }
+        return ExitCode.OK;
     }
 
     @Command(
             name = "settle",
             description = "Resolve all conflicts, or only the conflicts at or below PATH. The discarded versions"
                     + " remain in the history.")
-    static final class Settle implements Callable<Integer> {
+    static final class Settle extends ApiCommand {
 
         private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
         /// The number of concurrent requests. The node batches requests that arrive together into one log
         /// entry.
         private static final int AT_ONCE = 16;
-
-        @Mixin
-        private ApiOptions api = new ApiOptions();
 
         @Parameters(paramLabel = "PATH", arity = "0..1", description = "A file, its conflict copy, or a directory.")
         private @Nullable String path;
@@ -106,27 +97,24 @@ public final class ConflictsCommand implements Callable<Integer> {
         private boolean isShown;
 
         @Override
-        public Integer call() throws InterruptedException {
+        protected int execute() throws IOException, InterruptedException {
             if (isMerge != keep.isEmpty()) {
-                LogFormat.tell("specify either --keep or --merge");
-                return ExitCode.WRONG_USAGE;
+                throw new IllegalArgumentException("specify either --keep or --merge");
             }
             if (!isMerge && !CHOICES.contains(keep)) {
-                LogFormat.tell("--keep must be one of " + String.join(", ", CHOICES));
-                return ExitCode.WRONG_USAGE;
+                throw new IllegalArgumentException("--keep must be one of " + String.join(", ", CHOICES));
             }
             if (isShown && !(isMerge && isTrial)) {
-                LogFormat.tell("--show needs --merge and --dry-run");
-                return ExitCode.WRONG_USAGE;
+                throw new IllegalArgumentException("--show needs --merge and --dry-run");
             }
-            return api.run(this::settle);
+            return settle(api.connect());
         }
 
         /// Resolves the conflicts in rounds, and fetches a new list of conflicts after each round. One round
         /// may not be enough: resolving one conflict copy can change the file's revision, which makes the
         /// requests for the file's other conflict copies stale.
         private int settle(ApiClient client) throws IOException, InterruptedException {
-            String top = path == null ? "" : PathResolver.find(path, Path.of(""), client);
+            String top = path == null ? "" : PathResolver.find(path, client);
             client.requireKnown(node);
             ResolvedArguments.tell(client, top);
             List<Conflict> open = chosen(top, client);

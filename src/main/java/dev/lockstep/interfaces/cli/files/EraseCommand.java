@@ -5,12 +5,10 @@ import dev.lockstep.history.erase.ErasurePlan;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.client.ResolvedArguments;
-import dev.lockstep.interfaces.cli.client.VolumeOption;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.Consent;
 import dev.lockstep.interfaces.cli.text.ExitCode;
@@ -24,11 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.node.ObjectNode;
@@ -37,19 +33,13 @@ import tools.jackson.databind.node.ObjectNode;
         name = "erase",
         description = "Permanently remove the old versions of a file or directory from all members. The command first"
                 + " shows what it would erase. Current files are never changed.")
-public final class EraseCommand implements Callable<Integer> {
+public final class EraseCommand extends PathCommand {
     /// How long to wait for pending changes to be committed. For example, the user may have deleted the file just
     /// before running this command.
     private static final Duration SYNC_MAX = Duration.ofSeconds(5);
 
     private static final Duration ANSWER_MAX = Duration.ofHours(1);
     private static final Duration ASK_EVERY = Duration.ofMillis(250);
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
-    @Mixin
-    private VolumeOption volume = new VolumeOption();
 
     @Parameters(paramLabel = "PATH", description = "A current or deleted file or directory in the folder.")
     private String path = "";
@@ -80,21 +70,19 @@ public final class EraseCommand implements Callable<Integer> {
     private int timeoutSeconds = 120;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int execute() throws IOException, InterruptedException {
         // An empty path must not select the whole folder, because it may come from an unset variable in a script.
         if (path.isBlank()) {
-            System.err.println(
-                    "lockstep: the path is empty. Specify a file or directory. To erase all old versions, specify the"
+            throw new IllegalArgumentException(
+                    "the path is empty. Specify a file or directory. To erase all old versions, specify the"
                             + " folder itself");
-            return ExitCode.WRONG_USAGE;
         }
         if (!isDry && !isAgreed && !isJson && !Consent.canAsk()) {
-            System.err.println(
-                    "lockstep: cannot ask for confirmation without a terminal. Add --yes to erase, or --dry-run to see"
+            throw new IllegalArgumentException(
+                    "cannot ask for confirmation without a terminal. Add --yes to erase, or --dry-run to see"
                             + " what would be erased");
-            return ExitCode.WRONG_USAGE;
         }
-        return api.run(this::erase);
+        return erase(api.connect());
     }
 
     private int erase(ApiClient client) throws IOException, InterruptedException {

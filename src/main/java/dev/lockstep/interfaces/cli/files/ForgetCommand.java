@@ -1,16 +1,16 @@
 package dev.lockstep.interfaces.cli.files;
 
 import dev.lockstep.interfaces.api.json.RequestBodies;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.text.Amount;
-import java.nio.file.Path;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -18,30 +18,23 @@ import picocli.CommandLine.Parameters;
         name = "forget",
         description = "Stop replicating files that match .lockstepignore but were added before the ignore rule. The"
                 + " files remain on every node.")
-public final class ForgetCommand implements Callable<Integer> {
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
+public final class ForgetCommand extends ApiCommand {
     @Parameters(paramLabel = "PATH", description = "Path in the folder. A directory includes everything below it.")
     private String path = "";
 
-    @Option(
-            names = "--timeout",
-            converter = Amount.Seconds.class,
-            description = "Timeout in seconds, or with a unit such as 5m (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--timeout", converter = Amount.Seconds.class, description = TIMEOUT_HELP)
     private int timeoutSeconds = 60;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int execute() throws IOException, InterruptedException {
         Duration timeout = Duration.ofSeconds(timeoutSeconds);
-        return api.run(client -> {
-            // This command takes no revision, so `lib@1.2` is a name, and must not select `lib`.
-            String resolved = PathResolver.find(path.replaceFirst("@$", ""), Path.of(""), client);
-            ResolvedArguments.tell(client, resolved);
-            String uri = "/v1/forget/" + PathArgument.encode(resolved);
-            return ApiOptions.print(
-                    client.post(uri, new RequestBodies.Timed(timeout.toMillis()), timeout.plusSeconds(5)),
-                    "the files are no longer replicated");
-        });
+        ApiClient client = api.connect();
+        // This command takes no revision, so `lib@1.2` is a name, and must not select `lib`.
+        String resolved = PathResolver.find(path.replaceFirst("@$", ""), client);
+        ResolvedArguments.tell(client, resolved);
+        String uri = "/v1/forget/" + PathArgument.encode(resolved);
+        return ApiOptions.print(
+                client.post(uri, new RequestBodies.Timed(timeout.toMillis()), timeout.plusSeconds(5)),
+                "the files are no longer replicated");
     }
 }

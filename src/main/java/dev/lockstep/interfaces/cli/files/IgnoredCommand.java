@@ -1,17 +1,16 @@
 package dev.lockstep.interfaces.cli.files;
 
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.node.checks.IgnoreCheck;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,11 +18,8 @@ import picocli.CommandLine.Parameters;
         name = "ignored",
         description = "Show whether each path is ignored, and which line of .lockstepignore applies. The paths do not"
                 + " have to exist. The exit status is 0 if all paths are ignored, and 1 otherwise.")
-public final class IgnoredCommand implements Callable<Integer> {
+public final class IgnoredCommand extends ApiCommand {
     private static final String FILE = ".lockstepignore";
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Parameters(
             paramLabel = "PATH",
@@ -35,21 +31,20 @@ public final class IgnoredCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            boolean isAll = true;
-            Set<String> problems = new LinkedHashSet<>();
-            for (String path : paths) {
-                ApiClient.Answer response = client.get("/v1/ignored/" + PathArgument.uri(path, client)
-                        + (path.endsWith("/") ? "?type=directory" : ""));
-                IgnoreCheck.Ruling answer = response.as(IgnoreCheck.Ruling.class);
-                System.out.println(isJson ? response.text() : text(answer) + generated(answer));
-                isAll &= answer.ignored();
-                problems.addAll(answer.allProblems());
-            }
-            problems.forEach(problem -> System.err.println("lockstep: " + problem));
-            return isAll ? ExitCode.OK : ExitCode.FAILED;
-        });
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        boolean isAll = true;
+        Set<String> problems = new LinkedHashSet<>();
+        for (String path : paths) {
+            ApiClient.Answer response = client.get(
+                    "/v1/ignored/" + PathArgument.uri(path, client) + (path.endsWith("/") ? "?type=directory" : ""));
+            IgnoreCheck.Ruling answer = response.as(IgnoreCheck.Ruling.class);
+            System.out.println(isJson ? response.text() : text(answer) + generated(answer));
+            isAll &= answer.ignored();
+            problems.addAll(answer.allProblems());
+        }
+        problems.forEach(problem -> System.err.println("lockstep: " + problem));
+        return isAll ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private static String generated(IgnoreCheck.Ruling answer) {

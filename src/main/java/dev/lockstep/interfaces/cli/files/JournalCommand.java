@@ -2,29 +2,26 @@ package dev.lockstep.interfaces.cli.files;
 
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.ChangeStream;
 import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.cli.client.PathArgument;
-import dev.lockstep.interfaces.cli.client.VolumeOption;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.Screen;
 import dev.lockstep.interfaces.cli.text.Table;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "journal", description = "Show who changed what in a directory or the whole folder, newest first.")
-public final class JournalCommand implements Callable<Integer> {
+public final class JournalCommand extends PathCommand {
     public static final List<String> KINDS =
             List.of("created", "edited", "moved", "attributes", "conflict", "deleted", "forgotten", "erased");
 
@@ -33,12 +30,6 @@ public final class JournalCommand implements Callable<Integer> {
     /// that are searched for the deleted directory. Several rows are searched because several directories may
     /// have been deleted concurrently.
     private static final int JOINED_MAX = 10;
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
-    @Mixin
-    private VolumeOption volume = new VolumeOption();
 
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
     private String path = "";
@@ -75,31 +66,29 @@ public final class JournalCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            path = volume.resolve(path, client);
-            client.requireKnown(node);
-            String uri = "/v1/journal/" + (path.isEmpty() ? "" : PathArgument.uri(path, client)) + "?limit=" + PAGE
-                    + (since == null ? "" : "&since=" + Moment.of(since, client))
-                    + (what == null ? "" : "&what=" + PathArgument.encode(what))
-                    + (who == null ? "" : "&who=" + PathArgument.encode(who))
-                    + (node == null ? "" : "&node=" + PathArgument.encode(node));
-            List<Row> rows = new ArrayList<>();
-            String before = "";
-            while (true) {
-                List<ChangeStream.Received> changes =
-                        ChangeStream.Received.in(ApiClient.parse(client.get(uri + before)));
-                for (ChangeStream.Received change : changes) {
-                    add(rows, change);
-                }
-                if (changes.isEmpty() || rows.size() > count) {
-                    break;
-                }
-                before = "&before=" + changes.getLast().line().index();
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        path = volume.resolve(path, client);
+        client.requireKnown(node);
+        String uri = "/v1/journal/" + (path.isEmpty() ? "" : PathArgument.uri(path, client)) + "?limit=" + PAGE
+                + (since == null ? "" : "&since=" + Moment.of(since, client))
+                + (what == null ? "" : "&what=" + PathArgument.encode(what))
+                + (who == null ? "" : "&who=" + PathArgument.encode(who))
+                + (node == null ? "" : "&node=" + PathArgument.encode(node));
+        List<Row> rows = new ArrayList<>();
+        String before = "";
+        while (true) {
+            List<ChangeStream.Received> changes = ChangeStream.Received.in(ApiClient.parse(client.get(uri + before)));
+            for (ChangeStream.Received change : changes) {
+                add(rows, change);
             }
-            print(rows.subList(0, Math.clamp(count, 0, rows.size())));
-            return ExitCode.OK;
-        });
+            if (changes.isEmpty() || rows.size() > count) {
+                break;
+            }
+            before = "&before=" + changes.getLast().line().index();
+        }
+        print(rows.subList(0, Math.clamp(count, 0, rows.size())));
+        return ExitCode.OK;
     }
 
     private void print(List<Row> rows) {

@@ -5,32 +5,24 @@ import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.cli.client.PathArgument;
-import dev.lockstep.interfaces.cli.client.VolumeOption;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.Screen;
 import dev.lockstep.interfaces.cli.text.Table;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "ls", description = "List the committed contents of a directory.")
-public final class ListCommand implements Callable<Integer> {
+public final class ListCommand extends PathCommand {
 
     /// The maximum number of entries that a node returns in one response.
     private static final int PAGE = 10_000;
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
-    @Mixin
-    private VolumeOption volume = new VolumeOption();
 
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
     private String path = "";
@@ -54,40 +46,36 @@ public final class ListCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print the API's JSON.")
     private boolean isJson;
 
-    @Option(
-            names = "--local",
-            description = "Answer from this node's data alone. This works without a majority, but the result may be"
-                    + " out of date.")
+    @Option(names = "--local", description = LOCAL_HELP)
     private boolean isLocal;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            path = volume.resolve(path, client);
-            String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
-            String below = uri.isEmpty() ? "" : "/" + uri;
-            String request = "/v1/list" + below + "?deleted=" + isDeleted + (isLocal ? "&consistency=local" : "")
-                    + (at == null ? "" : "&at=" + Moment.of(at, client));
-            for (String after = ""; ; ) {
-                ApiClient.Answer response = client.get(request + after);
-                if (response.statusCode() != 200) {
-                    return ApiOptions.unread(response.refusal());
-                }
-                Listing listing = response.as(Listing.class);
-                List<Listing.ListedEntry> entries = listing.entries();
-                boolean isLast = isJson || listing.isWhole() || entries.size() < PAGE;
-                System.out.println(
-                        isJson
-                                ? response.text()
-                                : ((Screen.OUT.isTerminal() ? table(listing) : text(listing))
-                                                + (isLast ? deleted(listing) : ""))
-                                        .stripTrailing());
-                if (isLast) {
-                    return ExitCode.OK;
-                }
-                after = "&after=" + URLEncoder.encode(entries.get(PAGE - 1).name(), StandardCharsets.UTF_8);
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        path = volume.resolve(path, client);
+        String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
+        String below = uri.isEmpty() ? "" : "/" + uri;
+        String request = "/v1/list" + below + "?deleted=" + isDeleted + (isLocal ? "&consistency=local" : "")
+                + (at == null ? "" : "&at=" + Moment.of(at, client));
+        for (String after = ""; ; ) {
+            ApiClient.Answer response = client.get(request + after);
+            if (response.statusCode() != 200) {
+                return ApiOptions.unread(response.refusal());
             }
-        });
+            Listing listing = response.as(Listing.class);
+            List<Listing.ListedEntry> entries = listing.entries();
+            boolean isLast = isJson || listing.isWhole() || entries.size() < PAGE;
+            System.out.println(
+                    isJson
+                            ? response.text()
+                            : ((Screen.OUT.isTerminal() ? table(listing) : text(listing))
+                                            + (isLast ? deleted(listing) : ""))
+                                    .stripTrailing());
+            if (isLast) {
+                return ExitCode.OK;
+            }
+            after = "&after=" + URLEncoder.encode(entries.get(PAGE - 1).name(), StandardCharsets.UTF_8);
+        }
     }
 
     private static String table(Listing listing) {

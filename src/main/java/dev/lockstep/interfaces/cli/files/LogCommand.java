@@ -5,53 +5,41 @@ import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.cli.client.PathArgument;
-import dev.lockstep.interfaces.cli.client.VolumeOption;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.Screen;
 import dev.lockstep.interfaces.cli.text.Table;
+import java.io.IOException;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "log", description = "Show the revisions of a file, newest first. This also works for a deleted file.")
-public final class LogCommand implements Callable<Integer> {
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
-    @Mixin
-    private VolumeOption volume = new VolumeOption();
-
+public final class LogCommand extends PathCommand {
     @Parameters(paramLabel = "PATH", description = "Path in the folder.")
     private String path = "";
 
     @Option(names = "--json", description = "Print the API's JSON.")
     private boolean isJson;
 
-    @Option(
-            names = "--local",
-            description = "Answer from this node's data alone. This works without a majority, but the result may be"
-                    + " out of date.")
+    @Option(names = "--local", description = LOCAL_HELP)
     private boolean isLocal;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            path = volume.resolve(path, client);
-            String query = isLocal ? "?consistency=local" : "";
-            ApiClient.Answer response = client.get("/v1/history/" + PathArgument.uri(path, client) + query);
-            if (response.statusCode() != 200) {
-                return ApiOptions.unread(response.refusal());
-            }
-            PathHistory history = response.as(PathHistory.class);
-            System.out.println(isJson ? response.text() : Screen.OUT.isTerminal() ? table(history) : text(history));
-            return ExitCode.OK;
-        });
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        path = volume.resolve(path, client);
+        String query = isLocal ? "?consistency=local" : "";
+        ApiClient.Answer response = client.get("/v1/history/" + PathArgument.uri(path, client) + query);
+        if (response.statusCode() != 200) {
+            return ApiOptions.unread(response.refusal());
+        }
+        PathHistory history = response.as(PathHistory.class);
+        System.out.println(isJson ? response.text() : Screen.OUT.isTerminal() ? table(history) : text(history));
+        return ExitCode.OK;
     }
 
     private static String text(PathHistory history) {

@@ -4,7 +4,7 @@ import dev.lockstep.history.query.Listing;
 import dev.lockstep.history.verify.SyncReport;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.Marks;
 import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.cli.text.ExitCode;
@@ -13,10 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.json.JsonMapper;
@@ -26,12 +24,9 @@ import tools.jackson.databind.json.JsonMapper;
         description = "Give a name to the current point in time. Any command that accepts a MOMENT also accepts such a"
                 + " name, which is called a mark. Without NAME, list the existing marks. Marks are stored in the file"
                 + " .lockstepmarks.")
-public final class MarkCommand implements Callable<Integer> {
+public final class MarkCommand extends ApiCommand {
     private static final Pattern NAME = Pattern.compile("(?![/#-])[^\\s\\p{Cc}]{1,100}");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Parameters(
             paramLabel = "NAME",
@@ -49,37 +44,35 @@ public final class MarkCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            if (name.isEmpty()) {
-                Marks marks = Marks.read(client);
-                (isJson ? List.of(JsonMapper.shared().writeValueAsString(marks.all())) : marks.lines())
-                        .forEach(System.out::println);
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        if (name.isEmpty()) {
+            Marks marks = Marks.read(client);
+            (isJson ? List.of(JsonMapper.shared().writeValueAsString(marks.all())) : marks.lines())
+                    .forEach(System.out::println);
+            return ExitCode.OK;
+        }
+        if (!NAME.matcher(name).matches() || Moment.isMoment(name)) {
+            throw new IllegalArgumentException("invalid name for a mark: " + name
+                    + "; use a name that has no spaces and does not look like a time, such as release-42");
+        }
+        String index = at.isEmpty() ? now(client) : index(client);
+        while (true) {
+            Marks marks = Marks.read(client);
+            Optional<String> known = marks.find(name);
+            if (known.isPresent()) {
+                System.err.println("lockstep: the mark " + name + " already exists at log index " + known.get()
+                        + "; to reuse the name, delete its line in " + Marks.FILE);
+                return ExitCode.CONFLICT;
+            }
+            if (marks.add(name, index)) {
+                System.out.println(
+                        isJson
+                                ? JsonMapper.shared().writeValueAsString(Map.of(name, Long.parseLong(index)))
+                                : name + " is log index " + index);
                 return ExitCode.OK;
             }
-            if (!NAME.matcher(name).matches() || Moment.isMoment(name)) {
-                System.err.println("lockstep: invalid name for a mark: " + name
-                        + "; use a name that has no spaces and does not look like a time, such as release-42");
-                return ExitCode.WRONG_USAGE;
-            }
-            String index = at.isEmpty() ? now(client) : index(client);
-            while (true) {
-                Marks marks = Marks.read(client);
-                Optional<String> known = marks.find(name);
-                if (known.isPresent()) {
-                    System.err.println("lockstep: the mark " + name + " already exists at log index " + known.get()
-                            + "; to reuse the name, delete its line in " + Marks.FILE);
-                    return ExitCode.CONFLICT;
-                }
-                if (marks.add(name, index)) {
-                    System.out.println(
-                            isJson
-                                    ? JsonMapper.shared().writeValueAsString(Map.of(name, Long.parseLong(index)))
-                                    : name + " is log index " + index);
-                    return ExitCode.OK;
-                }
-            }
-        });
+        }
     }
 
     /// Waits until all changes in the node's folder are committed, and returns a log index that includes them.

@@ -2,7 +2,7 @@ package dev.lockstep.interfaces.cli.files;
 
 import dev.lockstep.history.verify.SyncReport;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.text.ExitCode;
@@ -15,10 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -29,14 +27,11 @@ import picocli.CommandLine.Spec;
         name = "publish",
         description = "Copy a directory into the folder as a new release, and point the symlink PATH to that release."
                 + " Each server switches the symlink as soon as it has all files of the release.")
-public final class PublishCommand implements Callable<Integer> {
+public final class PublishCommand extends ApiCommand {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
     @Spec
     private @Nullable CommandSpec spec;
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Parameters(
             paramLabel = "DIRECTORY PATH",
@@ -54,35 +49,33 @@ public final class PublishCommand implements Callable<Integer> {
     private int keep = 5;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int execute() throws IOException, InterruptedException {
         if (paths.length != (isBack ? 1 : 2) || keep < 1) {
             String wrong =
                     keep < 1 ? "--keep must be at least 1" : "specify " + (isBack ? "PATH" : "DIRECTORY and PATH");
             throw new ParameterException(Objects.requireNonNull(spec).commandLine(), wrong);
         }
-        return api.run(client -> {
-            NodeStatus status = client.status();
-            String path = PathResolver.find(paths[paths.length - 1].toString(), Path.of(""), client);
-            Path folder = Path.of(status.folder());
-            if (path.isEmpty()) {
-                System.err.println("lockstep: the folder itself cannot be a release; specify a path inside the folder");
-                return ExitCode.WRONG_USAGE;
-            }
-            if (!Files.isDirectory(folder)) {
-                System.err.println(
-                        "lockstep: " + folder + " is not on this machine; run this command on " + status.node());
-                return ExitCode.FAILED;
-            }
-            ResolvedArguments.tell(client, path);
-            try {
-                publish(new Releases(folder.resolve(path)), folder, client);
-            } catch (FileSystemException refused) {
-                System.err.println("lockstep: " + refused.getFile() + ": "
-                        + (refused.getReason() == null ? refused.getClass().getSimpleName() : refused.getReason()));
-                return ExitCode.FAILED;
-            }
-            return follow(client, path);
-        });
+        ApiClient client = api.connect();
+        NodeStatus status = client.status();
+        String path = PathResolver.find(paths[paths.length - 1].toString(), client);
+        Path folder = Path.of(status.folder());
+        if (path.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the folder itself cannot be a release; specify a path inside the folder");
+        }
+        if (!Files.isDirectory(folder)) {
+            throw new IOException(folder + " is not on this machine; run this command on " + status.node());
+        }
+        ResolvedArguments.tell(client, path);
+        try {
+            publish(new Releases(folder.resolve(path)), folder, client);
+        } catch (FileSystemException refused) {
+            throw new IOException(
+                    refused.getFile() + ": "
+                            + (refused.getReason() == null ? refused.getClass().getSimpleName() : refused.getReason()),
+                    refused);
+        }
+        return follow(client, path);
     }
 
     private void publish(Releases releases, Path folder, ApiClient client) throws IOException, InterruptedException {

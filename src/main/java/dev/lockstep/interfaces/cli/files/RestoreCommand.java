@@ -7,7 +7,6 @@ import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.client.RewindRequest;
-import dev.lockstep.interfaces.cli.client.VolumeOption;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import java.io.IOException;
@@ -15,10 +14,8 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,13 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = "Restore an old revision of a file, or a deleted file. The restored content becomes the newest"
                 + " revision. A deleted directory is restored together with its contents.")
-public final class RestoreCommand implements Callable<Integer> {
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
-    @Mixin
-    private VolumeOption volume = new VolumeOption();
-
+public final class RestoreCommand extends PathCommand {
     @Parameters(
             paramLabel = "PATH[@REV]",
             arity = "1..*",
@@ -46,24 +37,20 @@ public final class RestoreCommand implements Callable<Integer> {
             description = "Restore the file only if REV is its current revision.")
     private @Nullable String ifMatch;
 
-    @Option(
-            names = "--timeout",
-            converter = Amount.Seconds.class,
-            description = "Timeout in seconds, or with a unit such as 5m (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--timeout", converter = Amount.Seconds.class, description = TIMEOUT_HELP)
     private int timeoutSeconds = 30;
 
     @Option(names = "--json", description = "Print the API's JSON, one line for each path.")
     private boolean isJson;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            int status = ExitCode.OK;
-            for (String path : paths) {
-                status = Math.max(status, restore(client, volume.resolve(path, client)));
-            }
-            return status;
-        });
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        int status = ExitCode.OK;
+        for (String path : paths) {
+            status = Math.max(status, restore(client, volume.resolve(path, client)));
+        }
+        return status;
     }
 
     private int restore(ApiClient client, String path) throws IOException {

@@ -2,21 +2,17 @@ package dev.lockstep.interfaces.cli.files;
 
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.client.RewindRequest;
-import dev.lockstep.interfaces.cli.client.VolumeOption;
 import dev.lockstep.interfaces.cli.text.Consent;
 import dev.lockstep.interfaces.cli.text.ExitCode;
-import java.nio.file.Path;
+import java.io.IOException;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -24,13 +20,7 @@ import picocli.CommandLine.Parameters;
         name = "rewind",
         description = "Revert a directory or the whole folder to an earlier point in time, on all servers. The command"
                 + " first shows what would change. You can undo a rewind.")
-public final class RewindCommand implements Callable<Integer> {
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
-    @Mixin
-    private VolumeOption volume = new VolumeOption();
-
+public final class RewindCommand extends PathCommand {
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
     private String path = "";
 
@@ -65,40 +55,37 @@ public final class RewindCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int execute() throws IOException, InterruptedException {
         String moment = to == null ? since : to;
         if (moment == null || (to != null && since != null)) {
-            System.err.println("lockstep: specify one point in time, such as --to 13:00 or a log index from"
-                    + " `lockstep journal`");
-            return ExitCode.WRONG_USAGE;
+            throw new IllegalArgumentException(
+                    "specify one point in time, such as --to 13:00 or a log index from" + " `lockstep journal`");
         }
         if (!isDry && !isAgreed && !isJson && !Consent.canAsk()) {
-            System.err.println("lockstep: cannot ask for confirmation without a terminal. Add --yes to rewind, or"
+            throw new IllegalArgumentException("cannot ask for confirmation without a terminal. Add --yes to rewind, or"
                     + " --dry-run to see what would change");
-            return ExitCode.WRONG_USAGE;
         }
-        return api.run(client -> {
-            path = volume.resolve(path, client);
-            String resolved = path.isEmpty() ? "" : PathResolver.find(path, Path.of(""), client);
-            RewindRequest request = new RewindRequest(
-                    client,
-                    PathArgument.encode(resolved),
-                    Moment.of(moment, client),
-                    Objects.toString(node, ""),
-                    isKeepingNew);
-            client.requireKnown(node);
-            ResolvedArguments.tell(client, resolved, request.to());
-            ApiClient.Answer answer = request.plan();
-            Responses.Preview plan = answer.as(Responses.Preview.class);
+        ApiClient client = api.connect();
+        path = volume.resolve(path, client);
+        String resolved = path.isEmpty() ? "" : PathResolver.find(path, client);
+        RewindRequest request = new RewindRequest(
+                client,
+                PathArgument.encode(resolved),
+                Moment.of(moment, client),
+                Objects.toString(node, ""),
+                isKeepingNew);
+        client.requireKnown(node);
+        ResolvedArguments.tell(client, resolved, request.to());
+        ApiClient.Answer answer = request.plan();
+        Responses.Preview plan = answer.as(Responses.Preview.class);
 
-            boolean isToDo = !isDry && !RewindText.isEmpty(plan) && (isAgreed || !isJson);
-            if (!isJson || !isToDo) {
-                System.out.println(isJson ? answer.text() : new RewindText(path, node).of(plan));
-            }
-            if (isToDo && !isAgreed && !Consent.ask("Continue?")) {
-                return ExitCode.FAILED;
-            }
-            return isToDo ? request.make(plan, path, isJson) : ExitCode.OK;
-        });
+        boolean isToDo = !isDry && !RewindText.isEmpty(plan) && (isAgreed || !isJson);
+        if (!isJson || !isToDo) {
+            System.out.println(isJson ? answer.text() : new RewindText(path, node).of(plan));
+        }
+        if (isToDo && !isAgreed && !Consent.ask("Continue?")) {
+            return ExitCode.FAILED;
+        }
+        return isToDo ? request.make(plan, path, isJson) : ExitCode.OK;
     }
 }

@@ -3,21 +3,20 @@ package dev.lockstep.interfaces.cli.files;
 import dev.lockstep.history.query.NameSearch;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.cli.text.Screen.Colour;
 import dev.lockstep.interfaces.cli.text.Table;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,11 +24,8 @@ import picocli.CommandLine.Parameters;
         name = "search",
         description = "Find files and directories, including deleted ones, by parts of their paths. The best matches"
                 + " are listed first. The search ignores case and accents. The exit status is 5 if nothing is found.")
-public final class SearchCommand implements Callable<Integer> {
+public final class SearchCommand extends ApiCommand {
     private static final int COUNT_MAX = 999;
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Parameters(
             paramLabel = "WORD",
@@ -48,21 +44,20 @@ public final class SearchCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int execute() throws IOException, InterruptedException {
         int limit = Math.clamp(count, 1, COUNT_MAX);
-        return api.run(client -> {
-            ApiClient.Answer answer = client.get("/v1/search?limit=" + (isJson ? limit : limit + 1) + "&q="
-                    + URLEncoder.encode(String.join(" ", words), StandardCharsets.UTF_8));
-            List<NameSearch.Found> found = answer.as(Responses.Hits.class).found();
-            System.out.print(isJson ? answer.text() + "\n" : text(found.subList(0, Math.min(limit, found.size()))));
-            if (found.isEmpty() || found.size() > limit) {
-                LogFormat.tell(
-                        found.isEmpty()
-                                ? "no current or deleted file in the folder matches the search"
-                                : "more results exist than are shown. Add a search word, or increase -n");
-            }
-            return found.isEmpty() ? ExitCode.NOT_FOUND : ExitCode.OK;
-        });
+        ApiClient client = api.connect();
+        ApiClient.Answer answer = client.get("/v1/search?limit=" + (isJson ? limit : limit + 1) + "&q="
+                + URLEncoder.encode(String.join(" ", words), StandardCharsets.UTF_8));
+        List<NameSearch.Found> found = answer.as(Responses.Hits.class).found();
+        System.out.print(isJson ? answer.text() + "\n" : text(found.subList(0, Math.min(limit, found.size()))));
+        if (found.isEmpty() || found.size() > limit) {
+            LogFormat.tell(
+                    found.isEmpty()
+                            ? "no current or deleted file in the folder matches the search"
+                            : "more results exist than are shown. Add a search word, or increase -n");
+        }
+        return found.isEmpty() ? ExitCode.NOT_FOUND : ExitCode.OK;
     }
 
     private static String text(List<NameSearch.Found> found) {

@@ -4,14 +4,12 @@ import dev.lockstep.history.query.UsageReport;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.PathArgument;
-import dev.lockstep.interfaces.cli.client.VolumeOption;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.Table;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,13 +17,7 @@ import picocli.CommandLine.Parameters;
         name = "usage",
         description = "For each file and subdirectory of a directory, show the current size and the size of the old"
                 + " versions. The largest are listed first.")
-public final class UsageCommand implements Callable<Integer> {
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
-    @Mixin
-    private VolumeOption volume = new VolumeOption();
-
+public final class UsageCommand extends PathCommand {
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
     private String path = "";
 
@@ -38,27 +30,23 @@ public final class UsageCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print the API's JSON.")
     private boolean isJson;
 
-    @Option(
-            names = "--local",
-            description = "Answer from this node's data alone. This works without a majority, but the result may be"
-                    + " out of date.")
+    @Option(names = "--local", description = LOCAL_HELP)
     private boolean isLocal;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            path = volume.resolve(path, client);
-            String uri = "/v1/usage/" + (path.isEmpty() ? "" : PathArgument.uri(path, client)) + "?limit=" + count
-                    + (isLocal ? "&consistency=local" : "");
-            String answer;
-            try (InputStream body = client.open(uri)) {
-                answer = new String(body.readAllBytes(), StandardCharsets.UTF_8);
-            } catch (ApiClient.Refused refused) {
-                return ApiOptions.unread(refused);
-            }
-            System.out.println((isJson ? answer : text(ApiClient.read(answer, UsageReport.class))).stripTrailing());
-            return ExitCode.OK;
-        });
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        path = volume.resolve(path, client);
+        String uri = "/v1/usage/" + (path.isEmpty() ? "" : PathArgument.uri(path, client)) + "?limit=" + count
+                + (isLocal ? "&consistency=local" : "");
+        String answer;
+        try (InputStream body = client.open(uri)) {
+            answer = new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (ApiClient.Refused refused) {
+            return ApiOptions.unread(refused);
+        }
+        System.out.println((isJson ? answer : text(ApiClient.read(answer, UsageReport.class))).stripTrailing());
+        return ExitCode.OK;
     }
 
     private static String text(UsageReport report) {

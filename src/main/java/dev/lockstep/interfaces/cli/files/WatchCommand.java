@@ -1,7 +1,8 @@
 package dev.lockstep.interfaces.cli.files;
 
 import dev.lockstep.interfaces.api.json.Responses;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.ChangeStream;
 import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.cli.client.PathArgument;
@@ -11,10 +12,8 @@ import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.Screen;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,10 +21,7 @@ import picocli.CommandLine.Parameters;
         name = "watch",
         description = "Print each change as soon as it has been written to this server's folder. Each change is"
                 + " printed once. The command runs until you stop it.")
-public final class WatchCommand implements Callable<Integer> {
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
+public final class WatchCommand extends ApiCommand {
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
     private String path = "";
 
@@ -53,17 +49,16 @@ public final class WatchCommand implements Callable<Integer> {
     private @Nullable String command;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
-            String begin = since == null ? ChangeStream.now(client) : Moment.of(since, client);
-            if (command != null) {
-                Hook hook = new Hook("watch", List.of(), command, false, Hook.USUAL_TIMEOUT);
-                new HookRunner(hook, uri, null, api.connection()).run(begin, () -> {});
-            }
-            follow(new ChangeStream(api.connection(), uri, List.of(), isAgreed, begin));
-            return ExitCode.OK;
-        });
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        String uri = path.isEmpty() ? "" : PathArgument.uri(path, client);
+        String begin = since == null ? ChangeStream.now(client) : Moment.of(since, client);
+        if (command != null) {
+            Hook hook = new Hook("watch", List.of(), command, false, Hook.USUAL_TIMEOUT);
+            new HookRunner(hook, uri, null, api.connection()).run(begin, () -> {});
+        }
+        follow(new ChangeStream(api.connection(), uri, List.of(), isAgreed, begin));
+        return ExitCode.OK;
     }
 
     /// Prints changes until standard output is closed, for example because the reader of a pipe has exited.

@@ -1,14 +1,13 @@
 package dev.lockstep.interfaces.cli.locks;
 
 import dev.lockstep.history.lock.Lease;
+import dev.lockstep.interfaces.cli.text.Texts;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -24,10 +23,7 @@ final class CommandWatchdog {
     private final Process process;
 
     CommandWatchdog() throws IOException {
-        String script;
-        try (InputStream file = Objects.requireNonNull(CommandWatchdog.class.getResourceAsStream("/watchdog.sh"))) {
-            script = new String(file.readAllBytes(), StandardCharsets.UTF_8);
-        }
+        String script = Texts.read("watchdog.sh");
         String grace = Long.toString(Lease.GRACE.toNanos() / CENTISECOND_NANOS);
         ProcessBuilder builder = new ProcessBuilder("setsid", "bash", "-c", script, "watchdog", grace)
                 .redirectError(ProcessBuilder.Redirect.DISCARD);

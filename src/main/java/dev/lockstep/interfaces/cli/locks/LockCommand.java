@@ -1,13 +1,13 @@
 package dev.lockstep.interfaces.cli.locks;
 
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.cli.text.Screen;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -21,12 +21,9 @@ import picocli.CommandLine.Parameters;
                 "Run a command on one server at a time. The command starts when it has the lock and this folder has"
                         + " the files that earlier holders saved at or below PATH. The exit status is that of the command, or 4 if"
                         + " the lock was not available or was lost.")
-public final class LockCommand implements Callable<Integer> {
+public final class LockCommand extends ApiCommand {
     /// With `--nonblock`, how long to wait for the files of a free lock.
     private static final Duration FILES_TIMEOUT = Duration.ofSeconds(30);
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Parameters(
             index = "0",
@@ -74,15 +71,14 @@ public final class LockCommand implements Callable<Integer> {
     private ChildrenOption children = new ChildrenOption();
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int execute() throws IOException, InterruptedException {
         Duration usual = isNonblocking ? FILES_TIMEOUT : LockedRun.FOREVER;
         Duration timeout = timeoutSeconds == null ? usual : Duration.ofSeconds(timeoutSeconds);
-        return api.runOnAll(clients -> {
-            LockedRun run = new LockedRun(path, command(), children.timeout());
-            ApiClient node = run.node(clients);
-            LockWait wait = new LockWait(node, run.uri(node), isTakeover, Duration.ZERO, this::tellWaiting);
-            return run.run(wait, isNonblocking ? Duration.ZERO : timeout, timeout);
-        });
+        List<ApiClient> clients = api.connectAll();
+        LockedRun run = new LockedRun(path, command(), children.timeout());
+        ApiClient node = run.node(clients);
+        LockWait wait = new LockWait(node, run.uri(node), isTakeover, Duration.ZERO, this::tellWaiting);
+        return run.run(wait, isNonblocking ? Duration.ZERO : timeout, timeout);
     }
 
     private List<String> command() {

@@ -2,39 +2,33 @@ package dev.lockstep.interfaces.cli.locks;
 
 import dev.lockstep.history.lock.LockState;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.Table;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "locks", description = "List the cluster locks that are held, with their holders.")
-public final class LocksCommand implements Callable<Integer> {
+public final class LocksCommand extends ApiCommand {
     private static final int SUMMARIZED_MAX = 5;
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Option(names = "--json", description = "Print the API's JSON.")
     private boolean isJson;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            ApiClient.Answer answer = client.get("/v1/locks");
-            List<LockState.Holder> locks = answer.as(LockState.AllHolders.class).locks();
-            Table table = new Table(4);
-            table.addHead("PATH", "USER", "NODE", "HELD FOR", "TOKEN");
-            locks.forEach(one -> table.add(
-                    path(one), one.user(), one.node(), age(one) + (one.isSilent() ? ", silent" : ""), one.token()));
-            System.out.print(isJson ? answer.text() + "\n" : locks.isEmpty() ? "no lock is held\n" : table.toString());
-            return ExitCode.OK;
-        });
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        ApiClient.Answer answer = client.get("/v1/locks");
+        List<LockState.Holder> locks = answer.as(LockState.AllHolders.class).locks();
+        Table table = new Table(4);
+        table.addHead("PATH", "USER", "NODE", "HELD FOR", "TOKEN");
+        locks.forEach(one -> table.add(
+                path(one), one.user(), one.node(), age(one) + (one.isSilent() ? ", silent" : ""), one.token()));
+        System.out.print(isJson ? answer.text() + "\n" : locks.isEmpty() ? "no lock is held\n" : table.toString());
+        return ExitCode.OK;
     }
 
     /// Returns the lines about locks for `lockstep status`. There are none if the node is too old for locks.

@@ -1,11 +1,11 @@
 package dev.lockstep.interfaces.cli.locks;
 
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.text.Amount;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,10 +16,7 @@ import picocli.CommandLine.Parameters;
         name = "once",
         description = "Run a command under a lock, unless any server has started it within a period. In that case, exit"
                 + " with status 0 and print nothing. Put the same line into the crontab of every server.")
-public final class OnceCommand implements Callable<Integer> {
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
+public final class OnceCommand extends ApiCommand {
     @Parameters(
             index = "0",
             paramLabel = "NAME",
@@ -52,17 +49,16 @@ public final class OnceCommand implements Callable<Integer> {
     private ChildrenOption children = new ChildrenOption();
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.runOnAll(clients -> {
-            Duration period = Duration.ofSeconds(Amount.seconds(per, 0));
-            if (period.isZero() || period.compareTo(LockedRun.FOREVER) > 0) {
-                throw new IllegalArgumentException("--per must be between one second and 100 years");
-            }
-            Duration timeout =
-                    Duration.ofSeconds(timeoutSeconds == null ? Math.max(period.toSeconds(), 60) : timeoutSeconds);
-            LockedRun run = new LockedRun(name, command, children.timeout());
-            ApiClient node = run.node(clients);
-            return run.run(new LockWait(node, run.uri(node), true, period, _ -> {}), timeout, timeout);
-        });
+    protected int execute() throws IOException, InterruptedException {
+        List<ApiClient> clients = api.connectAll();
+        Duration period = Duration.ofSeconds(Amount.seconds(per, 0));
+        if (period.isZero() || period.compareTo(LockedRun.FOREVER) > 0) {
+            throw new IllegalArgumentException("--per must be between one second and 100 years");
+        }
+        Duration timeout =
+                Duration.ofSeconds(timeoutSeconds == null ? Math.max(period.toSeconds(), 60) : timeoutSeconds);
+        LockedRun run = new LockedRun(name, command, children.timeout());
+        ApiClient node = run.node(clients);
+        return run.run(new LockWait(node, run.uri(node), true, period, _ -> {}), timeout, timeout);
     }
 }

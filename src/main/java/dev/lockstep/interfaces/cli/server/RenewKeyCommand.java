@@ -4,27 +4,22 @@ import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "renew-key",
         description = "Give this server's node a new key. The cluster never accepts the old key again. The node"
                 + " leaves the cluster for a few seconds, and keeps its folder and history.")
-public final class RenewKeyCommand implements Callable<Integer> {
+public final class RenewKeyCommand extends ApiCommand {
     private static final Duration ORDER_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Option(
             names = "--timeout",
@@ -33,19 +28,18 @@ public final class RenewKeyCommand implements Callable<Integer> {
     private int timeoutSeconds = 180;
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            String store = begin(client);
-            if (!Polling.every(ASK_AGAIN)
-                    .atMost(Duration.ofSeconds(timeoutSeconds))
-                    .until(() -> hasJoined(client, store))) {
-                LogFormat.tell("the new key " + store + " is not in use after " + timeoutSeconds + " s. The node"
-                        + " continues the renewal in the background. See the node's log for the cause of the delay");
-                return ExitCode.NOT_IN_TIME;
-            }
-            System.out.println("the new key is " + store);
-            return ExitCode.OK;
-        });
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        String store = begin(client);
+        if (!Polling.every(ASK_AGAIN)
+                .atMost(Duration.ofSeconds(timeoutSeconds))
+                .until(() -> hasJoined(client, store))) {
+            LogFormat.tell("the new key " + store + " is not in use after " + timeoutSeconds + " s. The node"
+                    + " continues the renewal in the background. See the node's log for the cause of the delay");
+            return ExitCode.NOT_IN_TIME;
+        }
+        System.out.println("the new key is " + store);
+        return ExitCode.OK;
     }
 
     /// Asks the node to begin the key renewal. Returns the member id (`StoreId`) that the node will have with its

@@ -1,7 +1,7 @@
 package dev.lockstep.interfaces.cli.volumes;
 
 import dev.lockstep.disk.state.ServiceNotifier;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.VolumeNode;
 import dev.lockstep.interfaces.cli.config.Folders;
 import dev.lockstep.interfaces.volumes.docker.DockerPlugin;
@@ -10,20 +10,15 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "docker",
         description = "Run the Docker volume driver `lockstep` for this machine until the command is stopped. The"
                 + " service lockstep-volumes runs this command.")
-final class DockerVolumesCommand implements Callable<Integer> {
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
+final class DockerVolumesCommand extends ApiCommand {
     @Option(
             names = "--socket",
             paramLabel = "FILE",
@@ -39,11 +34,7 @@ final class DockerVolumesCommand implements Callable<Integer> {
     private Path state = Path.of("/run/lockstep-volumes");
 
     @Override
-    public Integer call() throws InterruptedException {
-        return ApiOptions.guarded(this::serve);
-    }
-
-    private int serve() throws IOException, InterruptedException {
+    protected int execute() throws IOException, InterruptedException {
         BlockingQueue<Throwable> defects = new LinkedBlockingQueue<>();
         try (DockerPlugin plugin =
                 new DockerPlugin(new VolumeNode(api.connection()), state, configuredFolder(), defects::add)) {

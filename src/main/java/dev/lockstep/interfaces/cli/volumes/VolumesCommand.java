@@ -2,7 +2,7 @@ package dev.lockstep.interfaces.cli.volumes;
 
 import dev.lockstep.history.query.Listing;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.client.VolumeNode;
@@ -21,10 +21,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
@@ -41,10 +39,7 @@ import tools.jackson.databind.node.ObjectNode;
             KubernetesVolumesCommand.class,
             DockerVolumesCommand.class,
         })
-public final class VolumesCommand implements Callable<Integer> {
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
+public final class VolumesCommand extends ApiCommand {
     @Option(names = "--removed", description = "List the removed volumes instead.")
     private boolean isRemoved;
 
@@ -54,29 +49,28 @@ public final class VolumesCommand implements Callable<Integer> {
     private record Size(long files, long bytes) {}
 
     @Override
-    public Integer call() throws InterruptedException {
-        return api.run(client -> {
-            VolumeNode node = new VolumeNode(() -> client);
-            List<Volume> volumes = new Volumes(node)
-                    .list().stream()
-                            .filter(one -> (one.state() == Volume.State.REMOVED) == isRemoved)
-                            .toList();
-            Map<String, Size> sizes = sizes(volumes, node, client);
-            Table table = new Table(1, 2);
-            table.addHead("VOLUME", "FILES", "SIZE", "USED BY");
-            for (Volume volume : volumes) {
-                Size size = sizes.getOrDefault(volume.name().path(), new Size(0, 0));
-                table.add(volume.name(), size.files(), Table.size(size.bytes()), users(volume));
-                if (isJson) {
-                    System.out.println(json(volume, size));
-                }
+    protected int execute() throws IOException, InterruptedException {
+        ApiClient client = api.connect();
+        VolumeNode node = new VolumeNode(() -> client);
+        List<Volume> volumes = new Volumes(node)
+                .list().stream()
+                        .filter(one -> (one.state() == Volume.State.REMOVED) == isRemoved)
+                        .toList();
+        Map<String, Size> sizes = sizes(volumes, node, client);
+        Table table = new Table(1, 2);
+        table.addHead("VOLUME", "FILES", "SIZE", "USED BY");
+        for (Volume volume : volumes) {
+            Size size = sizes.getOrDefault(volume.name().path(), new Size(0, 0));
+            table.add(volume.name(), size.files(), Table.size(size.bytes()), users(volume));
+            if (isJson) {
+                System.out.println(json(volume, size));
             }
-            if (!isJson) {
-                System.out.println(
-                        volumes.isEmpty() ? "no volumes" : table.toString().stripTrailing());
-            }
-            return ExitCode.OK;
-        });
+        }
+        if (!isJson) {
+            System.out.println(
+                    volumes.isEmpty() ? "no volumes" : table.toString().stripTrailing());
+        }
+        return ExitCode.OK;
     }
 
     /// Returns the size of each volume, keyed by the path of the volume's directory.
@@ -144,36 +138,28 @@ public final class VolumesCommand implements Callable<Integer> {
     }
 
     @Command(name = "restore", description = "Restore a removed volume and its files.")
-    static final class Restore implements Callable<Integer> {
-        @Mixin
-        private ApiOptions api = new ApiOptions();
-
+    static final class Restore extends ApiCommand {
         @Parameters(
                 paramLabel = "NAME",
                 description = "Name of the volume. For a Kubernetes claim, write NAMESPACE/CLAIM.")
         private String typed = "";
 
         @Override
-        public Integer call() throws InterruptedException {
-            return api.run(client -> {
-                Volumes volumes = new Volumes(new VolumeNode(() -> client));
-                VolumeName name = VolumeOption.meant(typed, volumes, Volume.State.REMOVED);
-                boolean isLive = is(Volume.State.LIVE, name, volumes);
-                volumes.restore(name);
-                System.out.println(
-                        isLive ? "nothing changed: " + name + " has not been removed" : name + " was restored");
-                return ExitCode.OK;
-            });
+        protected int execute() throws IOException, InterruptedException {
+            ApiClient client = api.connect();
+            Volumes volumes = new Volumes(new VolumeNode(() -> client));
+            VolumeName name = VolumeOption.meant(typed, volumes, Volume.State.REMOVED);
+            boolean isLive = is(Volume.State.LIVE, name, volumes);
+            volumes.restore(name);
+            System.out.println(isLive ? "nothing changed: " + name + " has not been removed" : name + " was restored");
+            return ExitCode.OK;
         }
     }
 
     @Command(
             name = "remove",
             description = "Delete a volume on all machines. The files of the volume remain in the history.")
-    static final class Remove implements Callable<Integer> {
-        @Mixin
-        private ApiOptions api = new ApiOptions();
-
+    static final class Remove extends ApiCommand {
         @Parameters(
                 paramLabel = "NAME",
                 description = "Name of the volume. For a Kubernetes claim, write NAMESPACE/CLAIM.")
@@ -186,23 +172,18 @@ public final class VolumesCommand implements Callable<Integer> {
         private boolean isForced;
 
         @Override
-        public Integer call() throws InterruptedException {
-            return api.run(client -> {
-                Volumes volumes = new Volumes(new VolumeNode(() -> client));
-                VolumeName name = VolumeOption.meant(typed, volumes, Volume.State.LIVE);
-                ResolvedArguments.tell(client, name.path());
-                boolean isRemoved = is(Volume.State.REMOVED, name, volumes);
-                if (isForced) {
-                    volumes.removeByForce(name);
-                } else {
-                    volumes.remove(name);
-                }
-                System.out.println(
-                        isRemoved
-                                ? "nothing changed: " + name + " has already been removed"
-                                : name + " has been removed. To undo this: lockstep volumes restore " + name);
-                return ExitCode.OK;
-            });
+        protected int execute() throws IOException, InterruptedException {
+            ApiClient client = api.connect();
+            Volumes volumes = new Volumes(new VolumeNode(() -> client));
+            VolumeName name = VolumeOption.meant(typed, volumes, Volume.State.LIVE);
+            ResolvedArguments.tell(client, name.path());
+            boolean isRemoved = is(Volume.State.REMOVED, name, volumes);
+            volumes.remove(name, isForced);
+            System.out.println(
+                    isRemoved
+                            ? "nothing changed: " + name + " has already been removed"
+                            : name + " has been removed. To undo this: lockstep volumes restore " + name);
+            return ExitCode.OK;
         }
     }
 
