@@ -2,13 +2,13 @@ package dev.lockstep.simulation;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
-import dev.lockstep.base.model.Companion;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.disk.sqlite.CompanionFile;
 import dev.lockstep.simulation.Script.Happening;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -191,7 +191,7 @@ final class DatabaseOracle {
                 && change.first() instanceof Change.Put put
                 && put.content() instanceof Content.File file
                 && (!states.containsKey(file.digest())
-                        || Companion.of(put.entryPath().name()) != null)) {
+                        || CompanionFile.of(put.entryPath().name()) != null)) {
             violation(
                     machine,
                     "proposes something other than a committed state for "
@@ -205,7 +205,7 @@ final class DatabaseOracle {
             confirmed.values().forEach(lost::or);
             Map<Name, Content> files = new TreeMap<>();
             Oracle.eachFile(machine.folder(), RelativePath.ROOT, (path, file) -> {
-                if (Companion.of(path.name()) == null) {
+                if (CompanionFile.of(path.name()) == null) {
                     byte[] image = path.equals(DatabaseProgram.MAIN) ? found(machine) : file.bytes;
                     files.put(path.name(), new Content.File(Digest.of(Bytes.wrap(image)), image.length));
                     lost.andNot(transactionsIn(image));

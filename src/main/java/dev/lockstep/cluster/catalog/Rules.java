@@ -2,7 +2,6 @@ package dev.lockstep.cluster.catalog;
 
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Change;
-import dev.lockstep.base.model.Companion;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
@@ -16,6 +15,7 @@ import dev.lockstep.base.model.naming.DiscardedNames;
 import dev.lockstep.cluster.catalog.records.CatalogName;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.disk.sqlite.CompanionFile;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -162,7 +162,7 @@ final class Rules {
                 && put.content() instanceof Content.File image
                 && image.sizeBytes() > 0) {
             Entry database = alive(id);
-            for (Name name : Companion.namesBeside(database.name())) {
+            for (Name name : CompanionFile.namesBeside(database.name())) {
                 Entry companion = tree.child(new CatalogName(database.parent(), name));
                 if (companion != null && companion.content() instanceof Content.File) {
                     tree.remove(companion, HistoryRecord.What.DELETED);

@@ -4,7 +4,7 @@
 /// The rules are deterministic functions over a small ordered key-value store. No decision depends on the local
 /// clock, disk, locale or threads, or on randomness, so every node reaches the same decisions.
 ///
-/// May use `catalog.records`, `catalog.store`, `index` and `wire`.
+/// May use `catalog.records`, `catalog.store`, `index`, `sqlite` and `wire`.
 @NullMarked
 package dev.lockstep.cluster.catalog;
 

@@ -104,8 +104,8 @@
 ///   content can be fetched again. It verifies files when they are looked up, and verifies all recently written
 ///   files after a power loss.
 ///
-/// May use `content.chunks`, `content.read`, `content.space`, `folder`, `folder.metadata`, `index`, `linux` and
-/// `owners`.
+/// May use `content.chunks`, `content.read`, `content.space`, `folder`, `folder.metadata`, `index`, `linux`, `owners`
+/// and `sqlite`.
 @NullMarked
 package dev.lockstep.disk.content;
 

@@ -1,6 +1,5 @@
 package dev.lockstep.disk.sqlite;
 
-import dev.lockstep.base.model.Companion;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import java.io.IOException;
@@ -33,9 +32,9 @@ public record Capture(DatabaseFiles files, Predicate<Stamp> isSettled) {
     public Optional<DatabaseFiles.Stamps> into(FileHandle image, BooleanSupplier mayLock) throws IOException {
         DatabaseFiles.Stamps before;
         try (FileHandle main = files.root().openRead(files.path());
-                FileHandle index = files.open(files.beside(Companion.WAL_INDEX))) {
+                FileHandle index = files.open(files.beside(CompanionFile.WAL_INDEX))) {
             boolean isLocked = mayLock.getAsBoolean()
-                    && main.tryLock(Pages.PENDING_BYTE + 2, Pages.LOCK_BYTES - 2, false)
+                    && main.tryLock(PageFile.PENDING_BYTE + 2, PageFile.LOCK_BYTES - 2, false)
                     && (index == null || index.tryLock(FIRST_READER_BYTE, 1, false));
             before = files.stamps();
             boolean isStill = (isLocked && index == null) || isSettled.test(before.main());
@@ -79,9 +78,9 @@ public record Capture(DatabaseFiles files, Predicate<Stamp> isSettled) {
 
     /// Returns the headers of the journal and of the write-ahead log.
     private List<ByteBuffer> headers() throws IOException {
-        try (FileHandle journal = files.open(files.beside(Companion.JOURNAL));
-                FileHandle log = files.open(files.beside(Companion.WAL))) {
-            return List.of(Pages.header(journal), Pages.header(log));
+        try (FileHandle journal = files.open(files.beside(CompanionFile.JOURNAL));
+                FileHandle log = files.open(files.beside(CompanionFile.WAL))) {
+            return List.of(PageFile.header(journal), PageFile.header(log));
         }
     }
 

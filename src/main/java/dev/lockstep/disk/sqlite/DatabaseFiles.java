@@ -1,7 +1,6 @@
 package dev.lockstep.disk.sqlite;
 
 import dev.lockstep.base.model.Checksum;
-import dev.lockstep.base.model.Companion;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FileHandle;
@@ -42,24 +41,24 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
 
     /// Returns whether a file of this size can consist of pages. This spares most files any further check.
     public static boolean isPossibleSize(long sizeBytes) {
-        return sizeBytes > 0 && sizeBytes % Pages.BYTES_MIN == 0;
+        return sizeBytes > 0 && sizeBytes % PageFile.BYTES_MIN == 0;
     }
 
     /// Returns whether a file that begins with these 18 or more bytes has SQLite's header, and consists of whole
     /// pages.
     public static boolean isImage(ByteBuffer header, long sizeBytes) {
-        int pageBytes = Pages.sizeIn(header);
+        int pageBytes = PageFile.sizeIn(header);
         return pageBytes > 0 && sizeBytes % pageBytes == 0;
     }
 
     /// Returns whether the path is a database, or a file whose first transaction has not written the header yet.
     public boolean exists() throws IOException {
         try (FileHandle file = open(path)) {
-            ByteBuffer header = Pages.header(file);
+            ByteBuffer header = PageFile.header(file);
             return file != null
-                    && (Pages.sizeIn(header) > 0
+                    && (PageFile.sizeIn(header) > 0
                             || file.stamp().sizeBytes() == 0
-                            || (header.getLong(0) == 0 && has(Companion.JOURNAL)));
+                            || (header.getLong(0) == 0 && has(CompanionFile.JOURNAL)));
         }
     }
 
@@ -70,7 +69,7 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
         }
         return new Stamps(
                 main,
-                Stream.of(stat(beside(Companion.JOURNAL)), stat(beside(Companion.WAL)))
+                Stream.of(stat(beside(CompanionFile.JOURNAL)), stat(beside(CompanionFile.WAL)))
                         .filter(log -> log != null && log.sizeBytes() > 0)
                         .toList());
     }
@@ -78,7 +77,7 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
     /// Returns the paths of the companions that exist.
     public List<RelativePath> companions() throws IOException {
         List<RelativePath> found = new ArrayList<>();
-        for (Companion one : Companion.ALL) {
+        for (CompanionFile one : CompanionFile.ALL) {
             if (has(one)) {
                 found.add(beside(one));
             }
@@ -88,23 +87,23 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
 
     /// Returns whether the file with the companion's name is SQLite's. It must have SQLite's format. Beside a
     /// database, it may also be empty or zeroed.
-    public boolean has(Companion companion) throws IOException {
+    public boolean has(CompanionFile companion) throws IOException {
         try (FileHandle file = open(beside(companion))) {
-            ByteBuffer header = Pages.header(file);
+            ByteBuffer header = PageFile.header(file);
             if (file == null || hasFormat(companion, header)) {
                 return file != null;
             }
             // SQLite resets the index by truncating it to three bytes.
             boolean isBlank = header.getLong(0) == 0
-                    || (companion == Companion.WAL_INDEX && file.stamp().sizeBytes() == 3);
+                    || (companion == CompanionFile.WAL_INDEX && file.stamp().sizeBytes() == 3);
             Stamp stamp = isBlank ? stat(path) : null;
             try (FileHandle main = stamp != null && stamp.sizeBytes() > 0 ? open(path) : null) {
-                return stamp != null && (stamp.sizeBytes() == 0 || Pages.sizeIn(Pages.header(main)) > 0);
+                return stamp != null && (stamp.sizeBytes() == 0 || PageFile.sizeIn(PageFile.header(main)) > 0);
             }
         }
     }
 
-    private static boolean hasFormat(Companion companion, ByteBuffer header) {
+    private static boolean hasFormat(CompanionFile companion, ByteBuffer header) {
         return switch (companion) {
             case JOURNAL -> RollbackJournal.hasMagic(header);
             case WAL -> WriteAheadLog.hasMagic(header);
@@ -133,8 +132,8 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
 
     /// Applies the companions to the database or to a copy of it. SQLite ignores the companions of an empty file.
     void recover(FileHandle target) throws IOException {
-        try (FileHandle journal = open(beside(Companion.JOURNAL));
-                FileHandle log = open(beside(Companion.WAL))) {
+        try (FileHandle journal = open(beside(CompanionFile.JOURNAL));
+                FileHandle log = open(beside(CompanionFile.WAL))) {
             if (journal != null && target.stamp().sizeBytes() > 0) {
                 RollbackJournal.replay(journal, target);
             }
@@ -147,7 +146,7 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
 
     /// Returns the path of a companion. If its name would be too long, the result is the directory, which no
     /// method takes for a file.
-    RelativePath beside(Companion companion) {
+    RelativePath beside(CompanionFile companion) {
         return companion.beside(path.name()).map(path.parent()::child).orElse(path.parent());
     }
 

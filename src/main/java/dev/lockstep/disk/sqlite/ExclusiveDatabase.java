@@ -1,7 +1,6 @@
 package dev.lockstep.disk.sqlite;
 
 import dev.lockstep.base.model.Attributes;
-import dev.lockstep.base.model.Companion;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.metadata.Stamp;
@@ -26,7 +25,7 @@ public record ExclusiveDatabase(DatabaseFiles files, FileHandle main) implements
         boolean isAlone = false;
         try {
             isAlone = main.tryToHoldOffAll()
-                    && main.tryLock(Pages.PENDING_BYTE, Pages.LOCK_BYTES, true)
+                    && main.tryLock(PageFile.PENDING_BYTE, PageFile.LOCK_BYTES, true)
                     && main.stamp().isSameInode(expected.main())
                     && files.stamps().equals(expected);
             return isAlone ? new ExclusiveDatabase(files, main) : null;
@@ -53,7 +52,7 @@ public record ExclusiveDatabase(DatabaseFiles files, FileHandle main) implements
     /// Applies the companions to the main file, and removes them.
     private void fold() throws IOException {
         List<RelativePath> companions = new ArrayList<>();
-        for (Companion one : Companion.ALL) {
+        for (CompanionFile one : CompanionFile.ALL) {
             // Like SQLite, remove a companion whose header a power loss has destroyed.
             if (main.stamp().sizeBytes() > 0 ? files.stat(files.beside(one)) != null : files.has(one)) {
                 companions.add(files.beside(one));
@@ -74,7 +73,7 @@ public record ExclusiveDatabase(DatabaseFiles files, FileHandle main) implements
     private void writeJournal(FileHandle image) throws IOException {
         Stamp stamp = main.stampWithLists();
         int mode = stamp.mode() & Attributes.MODE_MASK;
-        try (FileHandle journal = files.root().createExclusive(files.beside(Companion.JOURNAL), mode & 0700)) {
+        try (FileHandle journal = files.root().createExclusive(files.beside(CompanionFile.JOURNAL), mode & 0700)) {
             // The application must be able to replay the journal.
             boolean _ = journal.chown(stamp.owner(), stamp.group());
             boolean _ = journal.setLists(mode, Objects.requireNonNullElse(stamp.lists(), ""));
@@ -84,7 +83,7 @@ public record ExclusiveDatabase(DatabaseFiles files, FileHandle main) implements
         if (stamp.sizeBytes() == 0) {
             // The journal takes effect only beside a file that is not empty.
             files.root().fsyncDirectory(files.path().parent());
-            main.truncate(Pages.BYTES_MIN);
+            main.truncate(PageFile.BYTES_MIN);
         }
     }
 

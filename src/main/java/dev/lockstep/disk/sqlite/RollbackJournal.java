@@ -18,30 +18,31 @@ final class RollbackJournal {
 
     /// Writes the journal's pages into the database, up to the first invalid record.
     static void replay(FileHandle journal, FileHandle database) throws IOException {
-        ByteBuffer header = Pages.header(journal);
+        ByteBuffer header = PageFile.header(journal);
         int sectorBytes = header.getInt(20);
         int pageBytes = header.getInt(24);
         long sizeBytes = journal.stamp().sizeBytes();
-        boolean isSector =
-                sectorBytes >= SECTOR_BYTES_MIN && sectorBytes <= Pages.BYTES_MAX && Integer.bitCount(sectorBytes) == 1;
-        if (!hasMagic(header) || !Pages.isSize(pageBytes) || !isSector || sizeBytes < SECTOR_BYTES) {
+        boolean isSector = sectorBytes >= SECTOR_BYTES_MIN
+                && sectorBytes <= PageFile.BYTES_MAX
+                && Integer.bitCount(sectorBytes) == 1;
+        if (!hasMagic(header) || !PageFile.isSize(pageBytes) || !isSector || sizeBytes < SECTOR_BYTES) {
             return;
         }
         ByteBuffer end = ByteBuffer.allocate(Long.BYTES);
-        if (Pages.read(journal, end, sizeBytes - Long.BYTES) && hasMagic(end)) {
+        if (PageFile.read(journal, end, sizeBytes - Long.BYTES) && hasMagic(end)) {
             // The journal names a super-journal, which decides the outcome and may be outside the folder.
             throw new IOException(
                     "a transaction over several databases is unfinished; open the database with SQLite to finish it");
         }
         long pages = Integer.toUnsignedLong(header.getInt(16));
-        Pages.resize(database, pages * pageBytes, journal);
+        PageFile.resize(database, pages * pageBytes, journal);
         ByteBuffer record = ByteBuffer.allocate(pageBytes + 2 * Integer.BYTES);
         long at = 0;
-        while (Pages.read(journal, header, at) && hasMagic(header)) {
+        while (PageFile.read(journal, header, at) && hasMagic(header)) {
             at += sectorBytes;
             // The highest count stands for all records up to the end of the file.
             for (long left = Integer.toUnsignedLong(header.getInt(8)); left > 0; left--) {
-                if (!Pages.read(journal, record, at) || !replay(record, header.getInt(12), pages, database)) {
+                if (!PageFile.read(journal, record, at) || !replay(record, header.getInt(12), pages, database)) {
                     return;
                 }
                 at += record.capacity();
@@ -53,7 +54,7 @@ final class RollbackJournal {
     private static boolean replay(ByteBuffer record, int nonce, long pages, FileHandle database) throws IOException {
         ByteBuffer page = record.slice(Integer.BYTES, record.capacity() - 2 * Integer.BYTES);
         long offset = (Integer.toUnsignedLong(record.getInt(0)) - 1) * page.capacity();
-        if (offset < 0 || offset == Pages.PENDING_BYTE) {
+        if (offset < 0 || offset == PageFile.PENDING_BYTE) {
             return false;
         }
         if (offset < pages * page.capacity()) {
@@ -68,15 +69,15 @@ final class RollbackJournal {
     /// Writes a durable journal whose rollback turns the database into the image. The header is written last, so
     /// SQLite ignores an incomplete journal.
     static void write(FileHandle journal, FileHandle database, FileHandle image) throws IOException {
-        int pageBytes = Pages.sizeIn(Pages.header(image));
+        int pageBytes = PageFile.sizeIn(PageFile.header(image));
         ByteBuffer record = ByteBuffer.allocate(pageBytes + 2 * Integer.BYTES);
         ByteBuffer page = record.slice(Integer.BYTES, pageBytes);
         ByteBuffer old = ByteBuffer.allocate(pageBytes);
         int records = 0;
         int pages = 0;
-        for (long at = 0; Pages.read(image, page, at); at += pageBytes) {
+        for (long at = 0; PageFile.read(image, page, at); at += pageBytes) {
             pages++;
-            if (at != Pages.PENDING_BYTE && !(Pages.read(database, old, at) && old.equals(page))) {
+            if (at != PageFile.PENDING_BYTE && !(PageFile.read(database, old, at) && old.equals(page))) {
                 record.clear().putInt(0, pages).putInt(Integer.BYTES + pageBytes, checksum(page));
                 journal.write(record, SECTOR_BYTES + (long) records++ * record.capacity());
             }

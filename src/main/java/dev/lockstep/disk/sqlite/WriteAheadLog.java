@@ -23,13 +23,13 @@ final class WriteAheadLog {
     /// Returns whether SQLite would read the frames behind this header.
     static boolean isValid(ByteBuffer header) {
         return hasMagic(header)
-                && Pages.isSize(header.getInt(8))
+                && PageFile.isSize(header.getInt(8))
                 && checksum(0, header.slice(0, 24), header) == header.getLong(24);
     }
 
     /// Writes the committed transactions into the database, as a checkpoint does.
     static void replay(FileHandle log, FileHandle database) throws IOException {
-        ByteBuffer header = Pages.header(log);
+        ByteBuffer header = PageFile.header(log);
         if (!isValid(header)) {
             return;
         }
@@ -39,12 +39,12 @@ final class WriteAheadLog {
         int pageBytes = header.getInt(8);
         ByteBuffer frame = ByteBuffer.allocate(FRAME_HEADER_BYTES + pageBytes);
         long last = lastCommit(log, header, frame);
-        if (last == 0 || !Pages.read(log, frame, last)) {
+        if (last == 0 || !PageFile.read(log, frame, last)) {
             return;
         }
         long pages = Integer.toUnsignedLong(frame.getInt(4));
-        Pages.resize(database, pages * pageBytes, log);
-        for (long at = HEADER_BYTES; at <= last && Pages.read(log, frame, at); at += frame.capacity()) {
+        PageFile.resize(database, pages * pageBytes, log);
+        for (long at = HEADER_BYTES; at <= last && PageFile.read(log, frame, at); at += frame.capacity()) {
             long page = Integer.toUnsignedLong(frame.getInt(0));
             if (page > 0 && page <= pages) {
                 database.write(frame.slice(FRAME_HEADER_BYTES, pageBytes), (page - 1) * pageBytes);
@@ -57,7 +57,7 @@ final class WriteAheadLog {
         long last = 0;
         long sum = header.getLong(24);
         long end = log.stamp().sizeBytes();
-        for (long at = HEADER_BYTES; at < end && Pages.read(log, frame, at); at += frame.capacity()) {
+        for (long at = HEADER_BYTES; at < end && PageFile.read(log, frame, at); at += frame.capacity()) {
             sum = checksum(sum, frame.slice(0, 8), header);
             sum = checksum(sum, frame.slice(FRAME_HEADER_BYTES, header.getInt(8)), header);
             if (frame.getInt(0) == 0 || frame.getLong(8) != header.getLong(16) || frame.getLong(16) != sum) {

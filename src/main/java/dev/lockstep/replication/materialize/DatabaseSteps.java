@@ -68,7 +68,7 @@ public record DatabaseSteps(
                 yield first == null ? close(other) : first;
             }
             case Step.Move(Item item, DiskName to) -> {
-                removeOrphans(item.content(), folder.observation().path(to));
+                prepareName(item.content(), folder.observation().path(to));
                 yield close(item);
             }
             case Step.SetAside _, Step.Remove _ -> close(step.item());
@@ -100,11 +100,18 @@ public record DatabaseSteps(
         return content instanceof Content.File file && DatabaseFiles.isPossibleSize(file.sizeBytes());
     }
 
-    /// SQLite would apply the companions of a deleted database to the next file with that name.
-    void removeOrphans(Content next, @Nullable RelativePath path) throws IOException {
-        if (path == null || !mayBeDatabase(next) || !live.recognition().isEnabled(path)) {
-            return;
+    /// Makes sure that a file which takes this name does not combine with the files of another database.
+    void prepareName(Content next, @Nullable RelativePath path) throws IOException {
+        if (path != null && next instanceof Content.File && live.recognition().isLocalCompanion(path)) {
+            throw new IOException("the name belongs to a SQLite database on this server");
         }
+        if (path != null && mayBeDatabase(next) && live.recognition().isEnabled(path)) {
+            removeOrphans(path);
+        }
+    }
+
+    /// SQLite would apply the companions of a deleted database to the next file with that name.
+    private void removeOrphans(RelativePath path) throws IOException {
         for (RelativePath orphan : new DatabaseFiles(folder.root(), path).companions()) {
             if (folder.root().stat(path) != null || folder.index().at(orphan) != null) {
                 return;

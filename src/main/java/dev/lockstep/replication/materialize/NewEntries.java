@@ -112,7 +112,7 @@ public final class NewEntries {
         if (entry.content().inlineBytes() == 0 && at.root().stat(at.path()) != null) {
             return changed(at);
         }
-        databases.removeOrphans(entry.content(), at.path());
+        databases.prepareName(entry.content(), at.path());
         Stamp directory = directories.get(step.to().directory());
         if (directory == null) {
             directory = parentStamp(at);

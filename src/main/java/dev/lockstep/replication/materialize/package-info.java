@@ -3,7 +3,7 @@
 /// removed only if it is still in the state that the scan observed.
 ///
 /// May use `content`, `content.read`, `folder`, `folder.metadata`, `index`, `linux`, `owners`, `reconcile`,
-/// `scan.compare` and `scan.observed`.
+/// `scan.compare`, `scan.observed` and `sqlite`.
 @NullMarked
 package dev.lockstep.replication.materialize;
 

@@ -2,7 +2,6 @@ package dev.lockstep.replication.reconcile;
 
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
-import dev.lockstep.base.model.Companion;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
@@ -239,9 +238,6 @@ public final class Reconciler {
                 .map(trees::entry)
                 .filter(entry -> entry != null && isLacking(entry) && !arrivals.isAwaited(entry))
                 .filter(entry -> !mayGetDeletedFile(entry))
-                .filter(entry -> !(entry.content() instanceof Content.File)
-                        || Companion.of(entry.name()) == null
-                        || !trees.isLiveDatabase(trees.databaseBeside(trees.target(entry))))
                 .forEach(arrangement::place);
         // Put the steps that only update the folder index first. Otherwise they would overwrite the newer
         // index records that are written when files are changed.

@@ -1,6 +1,5 @@
 package dev.lockstep.replication.reconcile;
 
-import dev.lockstep.base.model.Companion;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
@@ -12,6 +11,7 @@ import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.sqlite.CompanionFile;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -125,7 +125,7 @@ record Trees(
     Item databaseBeside(@Nullable DiskName name) {
         return name == null
                 ? null
-                : Companion.databaseOf(name.name())
+                : CompanionFile.databaseOf(name.name())
                         .map(main -> disk.at(new DiskName(name.directory(), main)))
                         .filter(main -> main.stamp().sizeBytes() > 0)
                         .orElse(null);
@@ -133,7 +133,7 @@ record Trees(
 
     /// Returns whether an older release has replicated companions of this entry as separate files.
     boolean hasCompanions(Entry database) {
-        return Companion.namesBeside(database.name()).stream()
+        return CompanionFile.namesBeside(database.name()).stream()
                 .map(name -> catalog.child(database.parent(), name))
                 .anyMatch(one -> one != null && one.content() instanceof Content.File);
     }

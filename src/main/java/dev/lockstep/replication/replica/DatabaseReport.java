@@ -1,11 +1,11 @@
 package dev.lockstep.replication.replica;
 
-import dev.lockstep.base.model.Companion;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.sqlite.CompanionFile;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.scan.Scans;
@@ -29,7 +29,7 @@ public record DatabaseReport(List<RelativePath> contested, List<Problem> warning
             if (unplaceable.stream()
                     .map(Problem::path)
                     .anyMatch(path -> path.startsWith(database.path())
-                            || Companion.namesBeside(database.path().name()).stream()
+                            || CompanionFile.namesBeside(database.path().name()).stream()
                                     .map(database.path().parent()::child)
                                     .anyMatch(path::equals))) {
                 contested.add(database.path());

@@ -106,7 +106,7 @@ final class DatabaseFormatsTest {
         leaveInTransaction(seed);
         Random random = new Random(seed);
         List<String> names = List.of("app.db", seed == 0 ? "app.db-wal" : "app.db-journal");
-        long bytesMax = (long) bytes(names.getFirst()).length + bytes(names.getLast()).length + Pages.BYTES_MAX;
+        long bytesMax = (long) bytes(names.getFirst()).length + bytes(names.getLast()).length + PageFile.BYTES_MAX;
         for (int round = 0; round < Effort.of(150, 5000); round++) {
             String name = names.get(Math.min(1, random.nextInt(5)));
             byte[] intact = bytes(name);

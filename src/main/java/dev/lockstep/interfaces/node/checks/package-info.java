@@ -2,8 +2,8 @@
 /// The inputs are paths and local users. The outputs are access decisions, warnings and explanations for the
 /// user.
 ///
-/// May use `catalog`, `catalog.records`, `edit`, `folder`, `folder.metadata`, `ignore`, `order`, `owners` and
-/// `verify`.
+/// May use `catalog`, `catalog.records`, `edit`, `folder`, `folder.metadata`, `ignore`, `order`, `owners`,
+/// `scan.observed` and `verify`.
 @NullMarked
 package dev.lockstep.interfaces.node.checks;
 

@@ -6,8 +6,9 @@
 /// covers. [Steps] runs the steps of the plan in the order that [PlacingOrder] allows, and [NeededContents]
 /// requests the missing file contents. [PlacementProblems] reports why a step has failed.
 ///
-/// May use `catalog`, `content`, `content.space`, `folder.metadata`, `ignore`, `index`, `materialize`, `order`,
-/// `reconcile`, `replica.core`, `replica.outbound`, `scan`, `scan.compare`, `scan.observed` and `transfer`.
+/// May use `catalog`, `catalog.records`, `content`, `content.space`, `folder.metadata`, `ignore`, `index`,
+/// `materialize`, `order`, `reconcile`, `replica.core`, `replica.outbound`, `scan`, `scan.compare`, `scan.observed`
+/// and `transfer`.
 @NullMarked
 package dev.lockstep.replication.replica.inbound;
 

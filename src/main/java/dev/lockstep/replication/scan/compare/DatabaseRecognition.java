@@ -1,6 +1,5 @@
 package dev.lockstep.replication.scan.compare;
 
-import dev.lockstep.base.model.Companion;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
@@ -8,6 +7,7 @@ import dev.lockstep.disk.index.DatabaseNotes;
 import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.sqlite.CompanionFile;
 import dev.lockstep.disk.sqlite.DatabaseFiles;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.io.IOException;
@@ -55,7 +55,7 @@ public record DatabaseRecognition(ObservedFolder folder, BooleanSupplier isAgree
     /// Returns whether the path is a companion that stays on this server. That includes a companion whose
     /// database is missing, because the database may just be being copied.
     public boolean isLocalCompanion(RelativePath path) throws IOException {
-        Companion kind = Companion.of(path.name());
+        CompanionFile kind = CompanionFile.of(path.name());
         if (kind == null) {
             return false;
         }
@@ -94,7 +94,7 @@ public record DatabaseRecognition(ObservedFolder folder, BooleanSupplier isAgree
     static Optional<RelativePath> databaseOf(RelativePath companion) {
         return companion.isRoot()
                 ? Optional.empty()
-                : Companion.databaseOf(companion.name())
+                : CompanionFile.databaseOf(companion.name())
                         .map(name -> companion.parent().child(name));
     }
 

@@ -1,7 +1,6 @@
 package dev.lockstep.replication.scan.compare;
 
 import dev.lockstep.base.model.Bytes;
-import dev.lockstep.base.model.Companion;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
@@ -17,6 +16,7 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.disk.sqlite.CompanionFile;
 import dev.lockstep.replication.order.Completion;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
@@ -144,7 +144,8 @@ public record DirectoryLister(
             if (item.kind() == Kind.DIRECTORY || (stamp != null && stamp.kind() == Kind.DIRECTORY)) {
                 names.addDirectory(name);
             } else if (record != null
-                    && (Companion.of(name) != null || lister.index.databases().contains(record.inode()))) {
+                    && (CompanionFile.of(name) != null
+                            || lister.index.databases().contains(record.inode()))) {
                 names.addOther(name);
             } else if (lister.mayDiffer(path.child(name), record, stamp)) {
                 if (stamp != null && lister.isNewOrInPlace(stamp, new DiskName(directory, name))) {

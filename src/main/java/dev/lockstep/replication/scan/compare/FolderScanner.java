@@ -435,15 +435,7 @@ public final class FolderScanner {
         if (known != null && isKnown && record == null && known.isSettled() && !known.isOpen()) {
             return new ScanResult.Compared();
         }
-        // The event of an earlier save may find the file just truncated for the next one.
-        boolean isTruncated = stamp.sizeBytes() == 0
-                && record != null
-                && record.stamp().sizeBytes() > 0
-                && proof.isChangedWithin(stamp, SETTLE_NANOS)
-                && mayBeOpen(path, stamp);
-        if (!isKnown
-                && (isTruncated
-                        || proof.isChangedWithin(stamp, settleNanos(cause, record == null, stamp.sizeBytes())))) {
+        if (!isKnown && isUnsettled(path, stamp, record, cause)) {
             seeUnread(inode, diskName, stamp);
             return new ScanResult.Unsettled();
         }
@@ -537,6 +529,15 @@ public final class FolderScanner {
     private @Nullable IndexRecord base(Inode inode, DiskName diskName) {
         IndexRecord record = index.record(inode);
         return record != null ? record : index.at(diskName);
+    }
+
+    /// Returns whether it is too early to read a changed file. That includes a file which a program has just
+    /// truncated for its next save, and which the event of the previous save would find empty.
+    private boolean isUnsettled(RelativePath path, Stamp stamp, @Nullable IndexRecord record, Cause cause) {
+        boolean isTruncated =
+                stamp.sizeBytes() == 0 && record != null && record.stamp().sizeBytes() > 0;
+        return proof.isChangedWithin(stamp, settleNanos(cause, record == null, stamp.sizeBytes()))
+                || (isTruncated && proof.isChangedWithin(stamp, SETTLE_NANOS) && mayBeOpen(path, stamp));
     }
 
     /// Returns how long a file must stay unchanged before it is read, or -1 if it can be read immediately. Only a

@@ -2,7 +2,6 @@ package dev.lockstep.replication.scan.compare;
 
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Checksum;
-import dev.lockstep.base.model.Companion;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.RelativePath;
@@ -16,6 +15,7 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.Writer;
 import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.disk.sqlite.Capture;
+import dev.lockstep.disk.sqlite.CompanionFile;
 import dev.lockstep.disk.sqlite.DatabaseFiles;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
@@ -188,7 +188,7 @@ public final class LiveDatabases {
                 RelativePath path = pathOf(one.getKey());
                 scan.accept(path);
                 // Companions that an older release has replicated leave the folder index.
-                Companion.namesBeside(path.name()).stream()
+                CompanionFile.namesBeside(path.name()).stream()
                         .map(path.parent()::child)
                         .filter(old -> folder.index().at(old) != null)
                         .forEach(scan);

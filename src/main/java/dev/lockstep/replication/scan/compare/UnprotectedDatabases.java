@@ -1,11 +1,11 @@
 package dev.lockstep.replication.scan.compare;
 
-import dev.lockstep.base.model.Companion;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.sqlite.CompanionFile;
 import dev.lockstep.disk.sqlite.DatabaseFiles;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.io.IOException;
@@ -48,7 +48,7 @@ public final class UnprotectedDatabases {
 
     /// Remembers a file whose name suggests a database.
     void notice(RelativePath directory, Name name) {
-        Optional<Name> database = MARKERS.containsKey(name) ? Optional.of(name) : Companion.databaseOf(name);
+        Optional<Name> database = MARKERS.containsKey(name) ? Optional.of(name) : CompanionFile.databaseOf(name);
         if (database.isPresent() && candidates.size() < CANDIDATES_MAX) {
             candidates.add(directory.child(database.get()));
         }

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /// The pages of a database file, and the locks that SQLite takes on it.
-final class Pages {
+final class PageFile {
     static final int BYTES_MIN = 512;
     static final int BYTES_MAX = 65_536;
     /// The start of the lock-byte page, which never has data (section 1.4). The pending lock is on this byte.
@@ -17,7 +17,7 @@ final class Pages {
 
     private static final ByteBuffer MAGIC = Bytes.utf8("SQLite format 3\0").buffer();
 
-    private Pages() {}
+    private PageFile() {}
 
     static boolean isSize(int bytes) {
         return bytes >= BYTES_MIN && bytes <= BYTES_MAX && Integer.bitCount(bytes) == 1;

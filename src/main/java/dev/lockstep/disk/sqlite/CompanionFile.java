@@ -1,5 +1,7 @@
-package dev.lockstep.base.model;
+package dev.lockstep.disk.sqlite;
 
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Name;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -7,23 +9,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A file that SQLite keeps beside a database.
-public enum Companion {
+public enum CompanionFile {
     JOURNAL("-journal"),
     WAL("-wal"),
     WAL_INDEX("-shm");
 
-    public static final List<Companion> ALL = List.of(values());
+    public static final List<CompanionFile> ALL = List.of(values());
 
     private final Bytes suffix;
 
-    Companion(String suffix) {
+    CompanionFile(String suffix) {
         this.suffix = Bytes.utf8(suffix);
     }
 
     /// Returns the kind of companion that the name suggests, or null for any other name.
-    public static @Nullable Companion of(Name name) {
+    public static @Nullable CompanionFile of(Name name) {
         byte[] bytes = name.bytes().unsafeArray();
-        for (Companion one : ALL) {
+        for (CompanionFile one : ALL) {
             int start = bytes.length - one.suffix.size();
             if (start > 0
                     && Arrays.equals(bytes, start, bytes.length, one.suffix.unsafeArray(), 0, one.suffix.size())) {
