@@ -127,7 +127,7 @@ public final class LocalUsers {
     /// @param directory the stat data of the parent directory, including its access control lists
     public Attributes ofNew(int user, Kind kind, Stamp directory) {
         int asked = kind == Kind.DIRECTORY ? 0777 : 0666;
-        AccessList defaults = lists(directory).defaults();
+        AccessList defaults = Owners.lists(directory).defaults();
         AccessList access = defaults.isEmpty() ? AccessList.of(asked & ~UMASK) : defaults.inherited(asked);
         AccessLists lists = new AccessLists(access, kind == Kind.DIRECTORY ? defaults : AccessList.NONE);
         int group = (directory.mode() & SET_GROUP) == 0 ? users.groupOf(user) : directory.group();
@@ -144,10 +144,6 @@ public final class LocalUsers {
         return isGiven ? agreed.ownedBy(agreed.owner(), Owners.ROOT + agreed.group()) : agreed;
     }
 
-    private static AccessLists lists(Stamp entry) {
-        return AccessLists.parse(entry.lists() == null ? "" : entry.lists());
-    }
-
     public boolean isOwner(int user, Attributes agreed) {
         return user != 0 && users.id(agreed.owner()) == user;
     }
@@ -161,7 +157,7 @@ public final class LocalUsers {
     }
 
     private static boolean may(int user, Set<Integer> groups, int rights, Stamp entry) {
-        AccessList list = lists(entry).access();
+        AccessList list = Owners.lists(entry).access();
         AccessList rules = list.isEmpty() ? AccessList.of(entry.mode()) : list;
         return checks(rights).allMatch(one -> rules.allows(one, user, groups, entry.owner(), entry.group()));
     }
@@ -182,7 +178,7 @@ public final class LocalUsers {
         Set<Integer> named = new HashSet<>(List.of(open.owner(), closed.owner()));
         Set<Integer> teams = new HashSet<>(List.of(open.group(), closed.group(), STRANGER));
         for (Stamp entry : List.of(open, closed)) {
-            for (String who : lists(entry).access().named()) {
+            for (String who : Owners.lists(entry).access().named()) {
                 (who.startsWith("u") ? named : teams).add(Integer.parseInt(who.substring(2)));
             }
         }
@@ -202,7 +198,7 @@ public final class LocalUsers {
     /// @return false if `like` has an access list that could not be set
     public static boolean allowLike(Stamp like, EntryPermissions rights) throws FolderException {
         int mode = like.mode() & Attributes.MODE_MASK;
-        AccessLists lists = lists(like);
+        AccessLists lists = Owners.lists(like);
         if (rights.setLists(mode, lists.toString())) {
             return true;
         }

@@ -193,7 +193,7 @@ public final class Owners {
         return attributes.ownedBy(attributes.owner(), AccessLists.groupIn(attributes.group()));
     }
 
-    private static AccessLists lists(Stamp stamp) {
+    static AccessLists lists(Stamp stamp) {
         return stamp.lists() == null ? AccessLists.NONE : AccessLists.parse(stamp.lists());
     }
 

@@ -121,7 +121,6 @@ public record Machine(Path proc, String fileNameEncoding) {
         return Escaped.of(Bytes.utf8(name)) + " (pid " + pid + ")";
     }
 
-    /// Whether the process with this id runs Lockstep.
     public boolean isLockstep(long pid) {
         return line(proc.resolve(pid + "/cmdline")).orElse("").contains("\0dev.lockstep.cli.Lockstep\0");
     }

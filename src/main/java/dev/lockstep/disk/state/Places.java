@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -22,7 +21,6 @@ public record Places(Path fstab) {
     /// booting.
     private static final String OPTIONS = "bind,nofail,x-systemd.before=lockstep.service," + MARK;
 
-    private static final Pattern ESCAPED = Pattern.compile("\\\\([0-7]{3})");
     private static final Pattern TO_ESCAPE = Pattern.compile("[ \t\n\\\\]");
 
     /// @param directory the original directory, where programs use the files
@@ -101,8 +99,7 @@ public record Places(Path fstab) {
     }
 
     private static Path path(String field) {
-        String bytes = ESCAPED.matcher(field)
-                .replaceAll(one -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(one.group(1), 8))));
+        String bytes = Machine.unescape(field);
         return Path.of(new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
     }
 

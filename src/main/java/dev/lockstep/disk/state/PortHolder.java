@@ -12,13 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Finds the program that listens on a TCP port of this machine.
-public final class PortHolder {
-    private final Machine machine;
-
-    public PortHolder(Machine machine) {
-        this.machine = machine;
-    }
-
+public record PortHolder(Machine machine) {
     /// Binds the address briefly to check that it is free.
     ///
     /// @throws StartRefused if the port is in use, or the address does not belong to this machine; the message
@@ -54,20 +48,12 @@ public final class PortHolder {
         return machine.program(pid) + (machine.isLockstep(pid) ? ", which is a Lockstep node" : "");
     }
 
-    /// @return the process that listens on the port; empty if there is none, or if it belongs to another user
-    public Optional<Long> pid(int port) {
-        return holder(sockets(port));
-    }
-
     private Set<String> sockets(int port) {
         return new SocketTable(machine)
                 .listening(port).stream().map(inode -> "socket:[" + inode + "]").collect(Collectors.toSet());
     }
 
     private Optional<Long> holder(Set<String> sockets) {
-        if (sockets.isEmpty()) {
-            return Optional.empty();
-        }
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(machine.proc(), "[0-9]*")) {
             for (Path process : processes) {
                 if (holds(process.resolve("fd"), sockets)) {

@@ -128,12 +128,7 @@ public final class RunningTime implements AutoCloseable {
     private void save(long nowMillis) {
         savedMillis = nowMillis;
         StringBuilder text = new StringBuilder();
-        spans.forEach(span -> text.append(span.fromMillis())
-                .append(' ')
-                .append(span.toMillis())
-                .append(' ')
-                .append(span.aheadMillis())
-                .append('\n'));
+        spans.forEach(span -> text.append(span.fromMillis() + " " + span.toMillis() + " " + span.aheadMillis() + "\n"));
         try {
             CheckedFile.write(files, directory, FILE, text.toString());
         } catch (IOException failure) {

@@ -47,18 +47,17 @@ public record SocketTable(Machine machine) {
 
     /// The user whose process listens on a port.
     public OptionalInt listener(int port) {
-        return sockets().stream()
-                .filter(socket -> socket.state() == LISTENING && socket.local().getPort() == port)
-                .mapToInt(Socket::user)
-                .findFirst();
+        return listeners(port).mapToInt(Socket::user).findFirst();
     }
 
     /// Returns the inodes of the sockets that listen on a port.
     List<Long> listening(int port) {
+        return listeners(port).map(Socket::inode).toList();
+    }
+
+    private Stream<Socket> listeners(int port) {
         return sockets().stream()
-                .filter(socket -> socket.state() == LISTENING && socket.local().getPort() == port)
-                .map(Socket::inode)
-                .toList();
+                .filter(socket -> socket.state() == LISTENING && socket.local().getPort() == port);
     }
 
     private List<Socket> sockets() {

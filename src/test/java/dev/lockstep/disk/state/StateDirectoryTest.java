@@ -212,10 +212,8 @@ final class StateDirectoryTest {
                     .hasMessageContaining("java " + here())
                     .message()
                     .doesNotContain("\n");
-            assertThat(ports.pid(port)).contains(ProcessHandle.current().pid());
             assertThat(taken.isClosed()).isFalse();
         }
         ports.requireFree(PortPurpose.HTTP, new Address("127.0.0.1", port));
-        assertThat(ports.pid(port)).isEmpty();
     }
 }
