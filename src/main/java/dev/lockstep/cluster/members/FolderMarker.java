@@ -86,7 +86,6 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         }
     }
 
-    /// Returns whether two folders belong to the same cluster.
     public static boolean isSameCluster(Path one, Path other) throws IOException {
         Optional<UUID> cluster = read(one).map(FolderMarker::cluster);
         return cluster.isPresent() && cluster.equals(read(other).map(FolderMarker::cluster));

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /// The identity of a node's state directory (its *store*). The identity names the node, its cluster, and the
 /// members that founded the cluster.
@@ -46,11 +47,8 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
 
     /// Encodes the founding record: one line for the cluster, then one for each member.
     static String encode(UUID cluster, List<Member> members) {
-        StringBuilder text = new StringBuilder("cluster " + cluster + "\n");
-        for (Member member : members) {
-            text.append(line(member));
-        }
-        return text.toString();
+        return "cluster " + cluster + "\n"
+                + members.stream().map(Identity::line).collect(Collectors.joining());
     }
 
     static String line(Member member) {

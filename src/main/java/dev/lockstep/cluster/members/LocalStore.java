@@ -30,35 +30,21 @@ public final class LocalStore {
     private @Nullable Identity identity;
     private Optional<FoundingRecord> record;
 
-    private LocalStore(
-            NodeHome home,
-            DurableFiles files,
-            Optional<FolderMarker> marker,
-            StoreId id,
-            Optional<NodeKey> key,
-            @Nullable Identity identity,
-            Optional<FoundingRecord> record) {
-        this.home = home;
-        this.files = files;
-        this.marker = marker;
-        this.id = id;
-        this.key = key;
-        this.identity = identity;
-        this.record = record;
-    }
-
     /// Reads the node's membership files. If the state directory has no id yet, creates the id durably.
     ///
     /// @throws StartRefused if the state directory and the folder do not belong together, or belong to another
     ///     node
     public static LocalStore open(NodeHome home, DurableFiles files) throws IOException, StartRefused {
         KeyRenewal.complete(home, files);
-        return open(home, files, FolderMarker.read(home.folder()));
+        return new LocalStore(home, files, FolderMarker.read(home.folder()));
     }
 
     /// @param marker the marker of the folder, or empty to skip the checks of the marker
-    public static LocalStore open(NodeHome home, DurableFiles files, Optional<FolderMarker> marker)
+    public LocalStore(NodeHome home, DurableFiles files, Optional<FolderMarker> marker)
             throws IOException, StartRefused {
+        this.home = home;
+        this.files = files;
+        this.marker = marker;
         Path state = home.state();
         Optional<Identity> identity = Identity.read(state);
         if (marker.isPresent()) {
@@ -68,8 +54,9 @@ public final class LocalStore {
             identity.get().requireOf(home);
             requireOwnFolder(home, identity.get(), marker);
         }
-        Optional<NodeKey> key = KeyFile.read(state);
-        StoreId id = identity.isPresent()
+        this.identity = identity.orElse(null);
+        this.key = KeyFile.read(state);
+        this.id = identity.isPresent()
                 ? identity.get().self().store()
                 : key.isPresent() ? key.get().store() : storeId(files, state);
         if (id.isKey() && !key.map(NodeKey::store).equals(Optional.of(id))) {
@@ -78,14 +65,7 @@ public final class LocalStore {
                     + home.node());
         }
         Optional<String> record = CheckedFile.read(state, RECORD_FILE);
-        return new LocalStore(
-                home,
-                files,
-                marker,
-                id,
-                key,
-                identity.orElse(null),
-                record.isEmpty() ? Optional.empty() : Optional.of(FoundingRecord.decode(record.get())));
+        this.record = record.isEmpty() ? Optional.empty() : Optional.of(FoundingRecord.decode(record.get()));
     }
 
     private static void requireOwnMarker(NodeHome home, FolderMarker marker, boolean isMember) throws StartRefused {

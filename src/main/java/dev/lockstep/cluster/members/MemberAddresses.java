@@ -136,13 +136,7 @@ public final class MemberAddresses {
 
     private synchronized void write() throws IOException {
         StringBuilder text = new StringBuilder();
-        book.lines()
-                .forEach((store, line) -> text.append(store)
-                        .append(' ')
-                        .append(line.address())
-                        .append(' ')
-                        .append(line.since())
-                        .append('\n'));
+        book.lines().forEach((store, line) -> text.append(store + " " + line.address() + " " + line.since() + "\n"));
         CheckedFile.write(files, state, FILE, text.toString());
     }
 
@@ -277,13 +271,9 @@ public final class MemberAddresses {
     }
 
     private static boolean isRemoved(NodeId self, NodeId member, PeerQuestions questions) throws InterruptedException {
-        try {
-            Bytes name = Bytes.utf8(self.value());
-            return Boolean.parseBoolean(
-                    Futures.await(questions.call(member, JoinAnswers.REMOVED, name, CALL_TIMEOUT), CALL_TIMEOUT)
-                            .toUtf8());
-        } catch (IOException unknown) {
-            return false;
-        }
+        Bytes name = Bytes.utf8(self.value());
+        return Futures.tryAwait(questions.call(member, JoinAnswers.REMOVED, name, CALL_TIMEOUT), CALL_TIMEOUT)
+                .map(answer -> Boolean.parseBoolean(answer.toUtf8()))
+                .orElse(false);
     }
 }

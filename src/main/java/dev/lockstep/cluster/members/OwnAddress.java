@@ -102,13 +102,11 @@ public final class OwnAddress {
     /// addresses, because the name may belong to a router that forwards the port, or may resolve differently
     /// later. The exception is a name that resolves to a loopback address.
     public static Address toBind(Address listen) {
-        try {
-            InetAddress _ = InetAddress.ofLiteral(listen.host());
+        if (isIpAddress(listen)) {
             return listen;
-        } catch (IllegalArgumentException name) {
-            InetAddress found = new InetSocketAddress(listen.host(), listen.port()).getAddress();
-            return found == null || found.isLoopbackAddress() ? listen : everywhere(listen.port());
         }
+        InetAddress found = new InetSocketAddress(listen.host(), listen.port()).getAddress();
+        return found == null || found.isLoopbackAddress() ? listen : everywhere(listen.port());
     }
 
     /// Returns whether `address` is an IP address that does not belong to this machine.

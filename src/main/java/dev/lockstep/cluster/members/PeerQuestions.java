@@ -51,7 +51,7 @@ public final class PeerQuestions {
     public List<NodeId> others() {
         return all.get().stream()
                 .map(Member::node)
-                .filter(node -> !node.equals(self.node()))
+                .filter(node -> !isSelf(node))
                 .toList();
     }
 
@@ -103,7 +103,7 @@ public final class PeerQuestions {
     public Map<NodeId, CompletableFuture<Bytes>> askAll(String method, Bytes request, Duration timeout) {
         Map<NodeId, CompletableFuture<Bytes>> asked = new TreeMap<>();
         for (NodeId peer : addressees()) {
-            if (!peer.equals(self.node())) {
+            if (!isSelf(peer)) {
                 asked.put(peer, call(peer, method, request, timeout));
             }
         }

@@ -178,8 +178,9 @@ public final class Founding {
             // This node has no identity file. If its folder has a marker nevertheless, the node has lost its
             // state directory. The node must then not resume as a member, even if the peer still lists it.
             if (self.isPresent() && own.marker().isEmpty()) {
-                requireNamed(self.get());
-                return Optional.of(new Identity(cluster, self.get(), peer.members(), 0));
+                Identity founder = new Identity(cluster, self.get(), peer.members(), 0);
+                founder.requireOf(home);
+                return Optional.of(founder);
             }
             if (peer.mayJoin()) {
                 Member joiner = new Member(home.node(), own.id(), given.of(home.node()));
@@ -194,13 +195,6 @@ public final class Founding {
             throw new StartRefused("the folder " + home.folder() + " belongs to cluster "
                     + own.marker().get().cluster() + ", but the peers run cluster " + cluster
                     + ": correct --folder or --peers");
-        }
-    }
-
-    private void requireNamed(Member self) throws StartRefused {
-        if (!self.node().equals(home.node())) {
-            throw new StartRefused("the state directory " + home.state() + " belongs to " + self.node() + ", not to "
-                    + home.node() + ": correct --id or --state");
         }
     }
 

@@ -98,7 +98,7 @@ public final class Joining implements AutoCloseable {
             // The folder's marker names a state directory. If that directory was removed, the marker is
             // ignored, so that the folder can be used to join again.
             boolean isOwned = marker.isPresent() && marker.get().hasState();
-            this.own = LocalStore.open(home, files, marker.filter(_ -> isOwned));
+            this.own = new LocalStore(home, files, marker.filter(_ -> isOwned));
             requireBlank();
         } catch (IOException | StartRefused refused) {
             directory.close();

@@ -45,7 +45,8 @@ final class BootstrapScene implements AutoCloseable {
         List<Address> addresses =
                 IntStream.range(0, listed).mapToObj(BootstrapScene::address).toList();
         for (int i = 0; i < count; i++) {
-            machines.add(new Machine(i, new Secret(secret), new Bootstrap.Listed("the list", () -> addresses)));
+            machines.add(
+                    new Machine(i, new Secret(secret), new Bootstrap.Listed("the list", () -> addresses, false, 0)));
         }
     }
 

@@ -127,7 +127,7 @@ final class BootstrapTest {
     void noClusterIsCreatedIfMachinesAreGivenDifferentHostLists() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Machine last = scene.machines.getLast();
-            last.listed = new Bootstrap.Listed("another list", last.listed.addresses());
+            last.listed = new Bootstrap.Listed("another list", last.listed.addresses(), false, 0);
             assertWaiting(scene, "web3 was given --with another list");
         }
     }
@@ -169,7 +169,7 @@ final class BootstrapTest {
     void noClusterIsCreatedIfAllMachinesUseTheJoinOnlyOption() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Bootstrap.Listed usual = scene.machines.getFirst().listed;
-            Bootstrap.Listed joining = new Bootstrap.Listed(usual.text(), usual.addresses(), true);
+            Bootstrap.Listed joining = new Bootstrap.Listed(usual.text(), usual.addresses(), true, 0);
             scene.machines.forEach(machine -> machine.listed = joining);
             assertWaiting(scene, "waiting for a member among the list");
         }
@@ -179,7 +179,7 @@ final class BootstrapTest {
     void joinOnlyOptionPreventsAMachineFromCreatingTheCluster() throws Exception {
         try (BootstrapScene scene = new BootstrapScene(home, 3, 3)) {
             Machine last = scene.machines.getLast();
-            last.listed = new Bootstrap.Listed(last.listed.text(), last.listed.addresses(), true);
+            last.listed = new Bootstrap.Listed(last.listed.text(), last.listed.addresses(), true, 0);
             assertWaiting(scene, "web3 was given --with the list --join-only");
         }
     }
@@ -197,7 +197,8 @@ final class BootstrapTest {
         try (BootstrapScene scene = new BootstrapScene(home, 2, 2)) {
             for (Machine machine : scene.machines) {
                 var two = machine.listed.addresses().get();
-                machine.listed = new Bootstrap.Listed("a,b,b", () -> List.of(two.get(0), two.get(1), two.get(1)));
+                machine.listed =
+                        new Bootstrap.Listed("a,b,b", () -> List.of(two.get(0), two.get(1), two.get(1)), false, 0);
             }
             assertWaiting(scene, "needs 3 machines, but --with a,b,b lists fewer");
         }
