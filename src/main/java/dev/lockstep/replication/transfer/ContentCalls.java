@@ -97,10 +97,7 @@ final class ContentCalls {
         if (fetch.getOffset() < 0 || fetch.getLength() < 0 || fetch.getLength() > Transfer.RANGE_BYTES) {
             throw new IOException("a fetch request has an invalid offset or length");
         }
-        try (OpenContent content = store.open(new Digest(Messages.copy(fetch.getDigest())), ContentCheck.BY_CALLER)) {
-            if (content == null) {
-                throw new IOException("the requested content is not on this node");
-            }
+        try (OpenContent content = openRequested(store, new Digest(Messages.copy(fetch.getDigest())))) {
             int length = (int) Math.min(fetch.getLength(), Math.max(0, content.sizeBytes() - fetch.getOffset()));
             ByteBuffer range = ByteBuffer.allocate(length);
             content.read(range, fetch.getOffset());
@@ -117,10 +114,7 @@ final class ContentCalls {
         if (before != null) {
             return Transfer.await(before, Transfer.SILENCE_MAX);
         }
-        try (OpenContent content = store.open(new Digest(Messages.copy(asked.getDigest())), ContentCheck.BY_CALLER)) {
-            if (content == null) {
-                throw new IOException("the requested content is not on this node");
-            }
+        try (OpenContent content = openRequested(store, new Digest(Messages.copy(asked.getDigest())))) {
             Wire.CutAnswer.Builder chunks = Wire.CutAnswer.newBuilder();
             List<Chunk> known =
                     store.knownChunks().of(new Digest(Messages.copy(asked.getDigest())), asked.getOffset(), CUT_BYTES);
@@ -139,12 +133,18 @@ final class ContentCalls {
     }
 
     private Bytes serveData(Digest digest) throws IOException {
-        try (OpenContent content = store.open(digest, ContentCheck.BY_CALLER)) {
-            if (content == null) {
-                throw new IOException("the requested content is not on this node");
-            }
+        try (OpenContent content = openRequested(store, digest)) {
             return Bytes.utf8(Long.toString(content.dataBytes()));
         }
+    }
+
+    /// Opens a content for a peer, which verifies the digest itself.
+    static OpenContent openRequested(ContentStore store, Digest digest) throws IOException {
+        OpenContent content = store.open(digest, ContentCheck.BY_CALLER);
+        if (content == null) {
+            throw new IOException("the requested content is not on this node");
+        }
+        return content;
     }
 
     @FunctionalInterface
@@ -180,9 +180,7 @@ final class ContentCalls {
             try (OpenContent content = files.open(new Digest(Messages.copy(digest)))) {
                 bytes += content == null ? 0 : content.sizeBytes();
                 if (content != null && bytes <= PeerContents.TOGETHER_BYTES_MAX) {
-                    ByteBuffer whole = ByteBuffer.allocate((int) content.sizeBytes());
-                    content.read(whole, 0);
-                    answer.addContents(Messages.share(Bytes.wrap(whole.array())));
+                    answer.addContents(Messages.share(content.first(content.sizeBytes())));
                 }
             }
         }

@@ -4,7 +4,6 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.cluster.stream.Stream;
-import dev.lockstep.disk.content.ContentCheck;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.read.OpenContent;
 import java.io.IOException;
@@ -89,11 +88,8 @@ final class ContentStreams {
         }
         Digest wanted = new Digest(Bytes.wrap(digest.array()));
         permits.begin(wanted);
-        try (OpenContent content = store.open(wanted, ContentCheck.BY_CALLER);
+        try (OpenContent content = ContentCalls.openRequested(store, wanted);
                 Arena memory = Arena.ofConfined()) {
-            if (content == null) {
-                throw new IOException("the requested content is not on this node");
-            }
             ByteBuffer range = memory.allocate(Transfer.RANGE_BYTES).asByteBuffer();
             ByteBuffer request = ByteBuffer.allocate(REQUEST_BYTES);
             while (true) {

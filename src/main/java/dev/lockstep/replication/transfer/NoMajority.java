@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Signals that the content of a file could not be stored on a majority of the voters.
 public final class NoMajority extends IOException {
-    private static final long serialVersionUID = 1;
-
     private final String remediable;
 
     NoMajority(int holders, int voters, List<String> reasons) {
