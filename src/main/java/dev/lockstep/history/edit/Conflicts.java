@@ -21,15 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Lists conflict copies, and resolves each conflict with a single proposal. Thread-safe.
-public final class Conflicts {
-    private final Catalog catalog;
-    private final Edits edits;
-
-    Conflicts(Catalog catalog, Edits edits) {
-        this.catalog = catalog;
-        this.edits = edits;
-    }
-
+public record Conflicts(Catalog catalog, Edits edits) {
     /// Selects which version to keep. The other version remains in the history.
     public enum Keep {
         /// Keeps the original file and deletes the conflict copy.

@@ -15,7 +15,6 @@ import dev.lockstep.replication.transfer.ContentSearch;
 import dev.lockstep.replication.transfer.Holders;
 import dev.lockstep.replication.transfer.PeerContents;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -45,7 +44,7 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
             case ContentSearch.Found.Open(OpenContent content) -> {
                 try (content) {
                     if (file.sizeBytes() <= Limits.INLINE_BYTES_MAX) {
-                        return new Prepared.Ready(Optional.of(all(content)));
+                        return new Prepared.Ready(Optional.of(content.first(content.sizeBytes())));
                     }
                 }
             }
@@ -83,11 +82,5 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
     private Set<NodeId> undoers(Content.File file, RelativePath path) {
         return FolderHistory.undoers(edits.read(view -> view.history(path, NameHistory.RECORDS_MAX)).stream()
                 .filter(line -> line.state().map(HistoryRecord.State::content).equals(Optional.of(file))));
-    }
-
-    private static Bytes all(OpenContent content) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate((int) content.sizeBytes());
-        content.read(bytes, 0);
-        return Bytes.wrap(bytes.array());
     }
 }

@@ -58,8 +58,7 @@ public final class EqualCopies {
     private final AtomicBoolean isReviewDue = new AtomicBoolean();
 
     private final AtomicReference<Phase> activity = new AtomicReference<>(Phase.IDLE);
-    /// How far the comparison of conflict copies with their originals has progressed. Only the worker's tasks use
-    /// this field, and they never run concurrently.
+    /// Only the worker's tasks use this field, and they never run concurrently.
     private Position position = START;
 
     private enum Phase {

@@ -22,19 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes and deletes files for API requests. The expected revision is checked when the commit is applied, so
 /// only one of several concurrent writers succeeds. Thread-safe; the methods block.
-public final class FileWriter {
+public record FileWriter(Edits edits, ContentStore store, InstantSource clock) {
     /// The time that is added to the timeout for each mebibyte that has to be copied to a majority of the nodes.
     private static final Duration TIME_PER_MEBIBYTE = Duration.ofMillis(500);
-
-    private final Edits edits;
-    private final ContentStore store;
-    private final InstantSource clock;
-
-    FileWriter(Edits edits, ContentStore store, InstantSource clock) {
-        this.edits = edits;
-        this.store = store;
-        this.clock = clock;
-    }
 
     /// Decides whether the current revision of a file may be replaced. The argument is empty if the file does not
     /// exist.
@@ -93,12 +83,13 @@ public final class FileWriter {
         return edits.make(new Removal(path, expected), timeout);
     }
 
-    private abstract static class FileEdit implements Edits.Edit {
+    /// An edit of one file or symlink, which requires that the path has the expected revision.
+    abstract static class FileEdit implements Edits.Edit {
         final RelativePath path;
         private final Predicate<Optional<Revision>> expected;
         boolean isNew;
 
-        private FileEdit(RelativePath path, Predicate<Optional<Revision>> expected) {
+        FileEdit(RelativePath path, Predicate<Optional<Revision>> expected) {
             this.path = path;
             this.expected = expected;
         }
@@ -109,7 +100,7 @@ public final class FileWriter {
             isNew = live.isEmpty();
             if (path.isRoot()
                     || live.filter(entry -> entry.content().isDirectory()).isPresent()) {
-                return not(new WriteResult.Refused((path.isRoot() ? "/" : path) + " is a directory"));
+                return Edits.refused((path.isRoot() ? "/" : path) + " is a directory");
             }
             if (!expected.test(live.map(Entry::revision))) {
                 return not(new WriteResult.Stale(path, live.map(Entry::revision)));

@@ -37,8 +37,6 @@ public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, Lis
 
     /// Thrown if the versions cannot be merged. The message says why.
     public static final class Impossible extends Exception {
-        private static final long serialVersionUID = 1;
-
         Impossible(String reason) {
             super(reason);
         }
@@ -76,21 +74,8 @@ public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, Lis
 
     /// @param name the name of the file, which may show that it is a table
     static MergedText of(String name, Bytes common, Side file, Side copy) throws Impossible {
-        return of(
-                name,
-                List.of(TextLines.of(common), TextLines.of(file.bytes()), TextLines.of(copy.bytes())),
-                file,
-                copy);
-    }
-
-    /// Refuses a text whose lines would need too much memory.
-    static void requireFewLines(Bytes text) throws Impossible {
-        if (IntStream.range(0, text.size()).filter(i -> text.at(i) == '\n').count() > LINES_MAX) {
-            throw new Impossible("one version has more than " + LINES_MAX + " lines");
-        }
-    }
-
-    private static MergedText of(String name, List<TextLines> versions, Side file, Side copy) throws Impossible {
+        List<TextLines> versions =
+                List.of(TextLines.of(common), TextLines.of(file.bytes()), TextLines.of(copy.bytes()));
         // A spreadsheet mixes line endings on purpose if a cell has several lines, so they must not be unified.
         List<TextLines> compared = versions.stream().anyMatch(TextLines::isMixed)
                 ? versions.stream().map(TextLines::withReturnsInLines).toList()
@@ -130,6 +115,13 @@ public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, Lis
         merged.addAll(base.lines().subList(done, base.lines().size()));
         return new MergedText(
                 new TextLines(merged, style).bytes(), overlaps, numbers(hunks, true), numbers(hunks, false));
+    }
+
+    /// Refuses a text whose lines would need too much memory.
+    static void requireFewLines(Bytes text) throws Impossible {
+        if (IntStream.range(0, text.size()).filter(i -> text.at(i) == '\n').count() > LINES_MAX) {
+            throw new Impossible("one version has more than " + LINES_MAX + " lines");
+        }
     }
 
     private static Stream<Hunk> hunks(TextLines base, TextLines side, boolean isOfFile) throws Impossible {

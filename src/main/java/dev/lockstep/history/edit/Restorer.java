@@ -20,15 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Restores an old revision of a file. The old content is proposed as an ordinary edit, which creates a new
 /// revision. Thread-safe; the methods block.
-public final class Restorer {
-    private final Catalog catalog;
-    private final Edits edits;
-
-    Restorer(Catalog catalog, Edits edits) {
-        this.catalog = catalog;
-        this.edits = edits;
-    }
-
+public record Restorer(Catalog catalog, Edits edits) {
     /// Chooses the attributes of a restored file or symlink.
     public interface Permissions {
         /// @param live the entry that is being replaced; empty if the path does not exist
@@ -55,10 +47,8 @@ public final class Restorer {
         return result;
     }
 
-    private final class Restoration implements Edits.Edit {
-        private final RelativePath path;
+    private final class Restoration extends FileWriter.FileEdit {
         private final Optional<Revision> revision;
-        private final Predicate<Optional<Revision>> expected;
         private final Permissions permissions;
         private HistoryRecord.@Nullable State chosen;
         /// Whether the file already has the content to restore, so that only its attributes change.
@@ -71,22 +61,13 @@ public final class Restorer {
                 Optional<Revision> revision,
                 Predicate<Optional<Revision>> expected,
                 Permissions permissions) {
-            this.path = path;
+            super(path, expected);
             this.revision = revision;
-            this.expected = expected;
             this.permissions = permissions;
         }
 
         @Override
-        public Edits.Intent plan(Catalog.View view) {
-            Optional<Entry> live = view.find(path);
-            if (path.isRoot()
-                    || live.filter(entry -> entry.content().isDirectory()).isPresent()) {
-                return not(new WriteResult.Refused((path.isRoot() ? "/" : path) + " is a directory"));
-            }
-            if (!expected.test(live.map(Entry::revision))) {
-                return not(new WriteResult.Stale(path, live.map(Entry::revision)));
-            }
+        Edits.Intent plan(Catalog.View view, EntryPath entryPath, Optional<Entry> live) {
             Optional<HistoryRecord.State> state = revision.map(asked -> view.history(path, asked))
                     .orElseGet(() -> view.versions(path).previous())
                     .flatMap(HistoryRecord::state);
@@ -97,7 +78,6 @@ public final class Restorer {
             if (obstacle.isPresent()) {
                 return Edits.refused(obstacle.get());
             }
-            EntryPath entryPath = Edits.entryPath(view, path);
             Optional<Edits.Intent> above = permissions.fresh().missingAbove(entryPath);
             if (above.isPresent()) {
                 return above.get();
@@ -112,10 +92,6 @@ public final class Restorer {
             chosen = state.get();
             isThere = live.map(Entry::content).equals(Optional.of(put.content()));
             return new Edits.Intent.Propose(List.of(path), put);
-        }
-
-        private static Edits.Intent not(WriteResult why) {
-            return new Edits.Intent.Settled(why);
         }
 
         private HistoryRecord.State planned() {
@@ -151,7 +127,7 @@ public final class Restorer {
                                     + catalog.<@Nullable RelativePath>read(view -> view.path(copy))));
                 case Outcome.Overruled(String reason) ->
                     Optional.of(new WriteResult.Refused("a concurrent change prevented the restore: " + reason));
-                case Outcome.Accepted _, Outcome.Refused _ -> Edits.Edit.super.decided(outcome);
+                case Outcome.Accepted _, Outcome.Refused _ -> super.decided(outcome);
             };
         }
     }

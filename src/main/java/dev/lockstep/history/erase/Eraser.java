@@ -27,32 +27,16 @@ import java.util.stream.Collectors;
 
 /// Computes what an erasure would remove, and starts erasures by writing a command to the log. Thread-safe; the
 /// methods block.
-public final class Eraser {
+public record Eraser(NodeId self, Catalog catalog, Consensus consensus, Members members, Workspace workspace) {
     /// How long to wait for a quorum, and for an earlier erasure to finish removing records from the catalog.
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final Duration RETRY = Duration.ofMillis(200);
 
-    private final NodeId self;
-    private final Catalog catalog;
-    private final Consensus consensus;
-    private final Members members;
-    private final Workspace workspace;
-    private final ReadPoint readPoint;
-
-    public Eraser(NodeId self, Catalog catalog, Consensus consensus, Members members, Workspace workspace) {
-        this.self = self;
-        this.catalog = catalog;
-        this.consensus = consensus;
-        this.members = members;
-        this.workspace = workspace;
-        this.readPoint = new ReadPoint(consensus, catalog);
-    }
-
     /// @param untilIndex only versions that were superseded up to this log index are erased. [Long#MAX_VALUE]
     ///     selects all old versions
     public ReadResult<ErasurePlan> plan(RelativePath path, long untilIndex) throws InterruptedException {
-        if (readPoint.linearizable().isEmpty()) {
+        if (new ReadPoint(consensus, catalog).linearizable().isEmpty()) {
             return new ReadResult.NoQuorum<>();
         }
         requireReached(untilIndex);
@@ -107,7 +91,7 @@ public final class Eraser {
     /// @param person the user who requested the erasure, for the journal
     /// @return the log index of the command
     public ReadResult<Long> order(ErasureTarget target, String person) throws InterruptedException {
-        if (readPoint.linearizable().isEmpty()) {
+        if (new ReadPoint(consensus, catalog).linearizable().isEmpty()) {
             return new ReadResult.NoQuorum<>();
         }
         if (target.plannedIndex() > catalog.appliedIndex()) {

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the records that an [ErasureTarget] selects. The result is a cutoff log index for each entry. All
@@ -203,8 +202,6 @@ final class ErasureSelection {
             names.addFirst(last.name());
             above = last.parent();
         }
-        return Optional.ofNullable(planned.path(above))
-                .map(top -> new RelativePath(
-                        Stream.concat(top.names().stream(), names.stream()).toList()));
+        return Optional.ofNullable(planned.path(above)).map(top -> top.resolve(new RelativePath(List.copyOf(names))));
     }
 }

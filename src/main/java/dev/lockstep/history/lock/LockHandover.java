@@ -87,7 +87,7 @@ public record LockHandover(Catalog catalog, Barrier barrier, LinkTargets targets
             RelativePath path = lock;
             for (int followed = 0; followed < SYMLINKS_MAX && !path.isRoot(); followed++) {
                 List<Entry> parents = view.along(path.parent());
-                RelativePath link = new RelativePath(path.names().subList(0, parents.size()));
+                RelativePath link = path.ancestor(parents.size());
                 Optional<RelativePath> target = parents.isEmpty()
                         ? Optional.empty()
                         : targets.of(link, parents.getLast().content());

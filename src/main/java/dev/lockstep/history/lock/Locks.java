@@ -47,8 +47,6 @@ public final class Locks {
 
     /// Thrown if no majority of the nodes answers. The request may be repeated.
     public static final class NoQuorum extends IOException {
-        private static final long serialVersionUID = 1;
-
         private NoQuorum() {
             super("no majority of the nodes answers");
         }

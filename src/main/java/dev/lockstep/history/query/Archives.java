@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes selected entries of a directory, and everything below them, as a ZIP archive. The archive shows the
 /// state at a single log index. Thread-safe; the methods block.
-public final class Archives {
+public record Archives(Catalog catalog, ReadPoint readPoint, ContentSearch search, ContentStore store) {
     /// The name of the file in an archive that lists the omitted entries.
     static final String LEFT_OUT = "LEFT OUT.txt";
 
@@ -44,18 +44,6 @@ public final class Archives {
     private static final int LEFT_OUT_MODE = 0644;
     private static final Pattern COMPRESSED = Pattern.compile(
             "(?is).*\\.(jpe?g|png|gif|webp|avif|heic|mp[34]|m4[av]|mkv|mov|webm|zip|jar|t?gz|xz|zst|7z|od[tsp]|docx|xlsx|pptx)");
-
-    private final Catalog catalog;
-    private final ReadPoint readPoint;
-    private final ContentSearch search;
-    private final ContentStore store;
-
-    public Archives(Catalog catalog, ReadPoint readPoint, ContentSearch search, ContentStore store) {
-        this.catalog = catalog;
-        this.readPoint = readPoint;
-        this.search = search;
-        this.store = store;
-    }
 
     /// @param isChosen selects among the direct children of the directory
     /// @param mayList decides whether the caller may see the names in a directory
@@ -152,10 +140,7 @@ public final class Archives {
 
         private void visit(RelativePath path, Entry entry) {
             // Windows treats a backslash as a path separator, so non-text bytes are escaped as `%NN`, not `\xNN`.
-            String name = new RelativePath(
-                            path.names().subList(selection.directory().depth(), path.depth()))
-                    .toString()
-                    .replace("\\x", "%");
+            String name = path.relativeTo(selection.directory()).toString().replace("\\x", "%");
             try {
                 Optional<String> why = refusal(path, entry, name);
                 (why.isPresent() ? why : pack(path, entry, name))

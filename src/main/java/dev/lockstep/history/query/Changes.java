@@ -25,7 +25,7 @@ import java.util.stream.Gatherers;
 
 /// Serves the committed changes in log order to clients that poll for them. Nodes keep no state for a client, so
 /// the client can continue after its last log index at any node. Thread-safe; the methods block.
-public final class Changes {
+public record Changes(Catalog catalog, ReadPoint readPoint, LogProgress progress, FolderReplica replica) {
     /// The maximum time for which a change is withheld from clients because it is not in this node's folder yet.
     /// Writing a change to the folder can be delayed by an application that keeps the file open.
     private static final Duration PLACING_MAX = Duration.ofSeconds(10);
@@ -41,18 +41,6 @@ public final class Changes {
     private static final long WAKE_MILLIS = 2;
     /// Each check reads the whole backlog, so more renamed directories in one page are checked in groups.
     private static final int DIRECTORY_CHECKS_MAX = 8;
-
-    private final Catalog catalog;
-    private final ReadPoint readPoint;
-    private final LogProgress progress;
-    private final FolderReplica replica;
-
-    public Changes(Catalog catalog, ReadPoint readPoint, LogProgress progress, FolderReplica replica) {
-        this.catalog = catalog;
-        this.readPoint = readPoint;
-        this.progress = progress;
-        this.replica = replica;
-    }
 
     /// A client's request for changes.
     ///

@@ -70,8 +70,7 @@ public final class FolderHistory {
     public ReadResult<PathHistory> log(
             RelativePath path, boolean isLocal, int limit, BiPredicate<RelativePath, Long> isShown)
             throws IOException, InterruptedException {
-        OptionalLong index = readPoint.index(isLocal);
-        if (index.isEmpty()) {
+        if (readPoint.index(isLocal).isEmpty()) {
             return new ReadResult.NoQuorum<>();
         }
         record Read(long index, List<HistoryRecord> lines, Optional<Entry> live) {}
@@ -164,11 +163,11 @@ public final class FolderHistory {
         return what.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    private static @Nullable String time(long clockMillis) {
+    public static @Nullable String time(long clockMillis) {
         return clockMillis == 0 ? null : Instant.ofEpochMilli(clockMillis).toString();
     }
 
-    static String type(Content content) {
+    public static String type(Content content) {
         return switch (content) {
             case Content.File _ -> "file";
             case Content.Directory() -> "directory";
@@ -184,11 +183,11 @@ public final class FolderHistory {
         };
     }
 
-    private static String mode(Attributes attributes) {
+    public static String mode(Attributes attributes) {
         return String.format(Locale.ROOT, "%04o", attributes.mode());
     }
 
-    private static String modified(Attributes attributes) {
+    public static String modified(Attributes attributes) {
         return Instant.ofEpochSecond(0, attributes.mtimeNanos()).toString();
     }
 
@@ -203,8 +202,7 @@ public final class FolderHistory {
     /// @param revision the revision to find; empty for the current revision
     public ReadResult<FileRevision> find(RelativePath path, Optional<Revision> revision, boolean isLocal)
             throws InterruptedException {
-        OptionalLong index = readPoint.index(isLocal);
-        if (index.isEmpty()) {
+        if (readPoint.index(isLocal).isEmpty()) {
             return new ReadResult.NoQuorum<>();
         }
         record Chosen(long index, Optional<HistoryRecord.State> state, Optional<Entry> live, Set<NodeId> undoers) {}
@@ -296,8 +294,7 @@ public final class FolderHistory {
     /// Reads the tree as it was at an earlier log index.
     private <T> ReadResult<T> then(long at, boolean isLocal, Function<Catalog.View, ReadResult<T>> reader)
             throws InterruptedException {
-        OptionalLong index = readPoint.index(isLocal);
-        if (index.isEmpty()) {
+        if (readPoint.index(isLocal).isEmpty()) {
             return new ReadResult.NoQuorum<>();
         }
         pastTrees.acquire();
@@ -341,8 +338,7 @@ public final class FolderHistory {
     ///     restored
     public ReadResult<Listing> list(RelativePath path, Excerpt excerpt, boolean withDeleted, boolean isLocal)
             throws InterruptedException {
-        OptionalLong index = readPoint.index(isLocal);
-        if (index.isEmpty()) {
+        if (readPoint.index(isLocal).isEmpty()) {
             return new ReadResult.NoQuorum<>();
         }
         return catalog.walk(view -> {

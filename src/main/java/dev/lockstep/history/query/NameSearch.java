@@ -137,22 +137,17 @@ public final class NameSearch {
         if (!containsAll(comparable(path.toString()))) {
             return;
         }
-        String name = comparable(path.name().toString());
-        int rank = rank(name);
-        if (rank >= 0) {
-            offer(new Match.Deleted(rank, name, path, last));
-        }
-        for (RelativePath above = path.parent(); !above.isRoot(); above = above.parent()) {
-            compare(above, last);
+        for (RelativePath at = path; !at.isRoot(); at = at.parent()) {
+            compare(at, last);
         }
     }
 
-    /// @param end the history record that describes the deletion of a file in `directory`
-    private void compare(RelativePath directory, HistoryRecord end) {
-        String name = comparable(directory.name().toString());
+    /// @param end the history record that describes the deletion of a file at or below `path`
+    private void compare(RelativePath path, HistoryRecord end) {
+        String name = comparable(path.name().toString());
         int rank = rank(name);
-        if (rank >= 0 && containsAll(comparable(directory.toString()))) {
-            offer(new Match.Deleted(rank, name, directory, end));
+        if (rank >= 0 && containsAll(comparable(path.toString()))) {
+            offer(new Match.Deleted(rank, name, path, end));
         }
     }
 

@@ -4,7 +4,6 @@ import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
-import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.index.Codec;
@@ -78,9 +77,7 @@ final class Rewind {
     record Reversal(@Nullable EntryId item, Change.Conditional change, Optional<Content.File> content) {
         /// Returns the size of the content if it is sent inside the proposal, and 0 otherwise.
         long inlineBytes() {
-            return content.map(Content.File::sizeBytes)
-                    .filter(size -> size <= Limits.INLINE_BYTES_MAX)
-                    .orElse(0L);
+            return content.map(Content::inlineBytes).orElse(0);
         }
 
         /// Returns the paths that the change affects, starting with the current path of the entry.

@@ -79,7 +79,7 @@ final class RewindRules {
         if (entry.content().isDirectory() && !now.children(entry.id(), 1).isEmpty()) {
             return new Next.Waits(null, "the directory is not empty");
         }
-        EntryPath entryPath = entryPath(entry.parent(), entry.name());
+        EntryPath entryPath = now.entryPath(entry.parent(), entry.name());
         return new Next.Proceed(
                 conditional(expected(entry), new Change.Delete(entry.id(), entry.revision(), entryPath)),
                 Optional.empty());
@@ -97,7 +97,7 @@ final class RewindRules {
                     ? new Next.Waits(resident.id(), "another file or directory has its name")
                     : isAlike(resident, earlier) ? DONE : new Next.Stays("was created after the rewind was planned");
         }
-        EntryPath entryPath = entryPath(parent.get(), earlier.name());
+        EntryPath entryPath = now.entryPath(parent.get(), earlier.name());
         return new Next.Proceed(
                 conditional(
                         free(entryPath),
@@ -126,7 +126,7 @@ final class RewindRules {
         if (!isAlike(entry, seen)) {
             return new Next.Stays("was changed after the rewind was planned");
         }
-        EntryPath entryPath = entryPath(entry.parent(), entry.name());
+        EntryPath entryPath = now.entryPath(entry.parent(), entry.name());
         return new Next.Proceed(
                 conditional(
                         expected(entry),
@@ -167,7 +167,7 @@ final class RewindRules {
                 .map(id -> {
                     Entry earlier = required(then.entry(id));
                     EntryId parent = current.directory(earlier.parent()).orElseThrow();
-                    return new Change.Relocation(id, entryPath(parent, earlier.name()));
+                    return new Change.Relocation(id, now.entryPath(parent, earlier.name()));
                 })
                 .toList();
         List<Change.Expected> expected = entries.stream()
@@ -236,7 +236,7 @@ final class RewindRules {
     }
 
     private Change.Conditional relocate(Entry entry, EntryId parent, Name name) {
-        EntryPath entryPath = entryPath(parent, name);
+        EntryPath entryPath = now.entryPath(parent, name);
         Change.Move move = new Change.Move(List.of(new Change.Relocation(entry.id(), entryPath)));
         return new Change.Conditional(List.of(expected(entry), free(entryPath)), List.of(move));
     }
@@ -256,7 +256,7 @@ final class RewindRules {
 
     private Change.Expected expected(Entry entry) {
         return new Change.Expected(
-                entryPath(entry.parent(), entry.name()),
+                now.entryPath(entry.parent(), entry.name()),
                 Optional.of(entry.id()),
                 entry.revision(),
                 Optional.of(entry.changed()));
@@ -264,10 +264,6 @@ final class RewindRules {
 
     private static Change.Expected free(EntryPath entryPath) {
         return new Change.Expected(entryPath, Optional.empty(), Revision.NONE);
-    }
-
-    private EntryPath entryPath(EntryId parent, Name name) {
-        return now.entryPath(parent, name);
     }
 
     private static Optional<Content.File> file(Entry earlier) {
@@ -287,7 +283,7 @@ final class RewindRules {
                 && entry.attributes().equals(older.attributes().restoredOver(entry.attributes()));
     }
 
-    private static boolean isAt(Entry entry, EntryId parent, Name name) {
+    static boolean isAt(Entry entry, EntryId parent, Name name) {
         return entry.parent().equals(parent) && entry.name().equals(name);
     }
 }

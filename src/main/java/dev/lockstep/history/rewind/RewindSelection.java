@@ -138,9 +138,7 @@ final class RewindSelection {
 
     private boolean isToLeave(Entry entry) {
         Entry earlier = then.entry(entry.id());
-        return earlier == null
-                || !earlier.name().equals(entry.name())
-                || !earlier.parent().equals(entry.parent());
+        return earlier == null || !RewindRules.isAt(entry, earlier.parent(), earlier.name());
     }
 
     /// Counts an entry that the rewind leaves unchanged.
