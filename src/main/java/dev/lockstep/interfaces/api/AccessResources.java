@@ -16,30 +16,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Serves the requests with which browsers sign in and find the dashboards of the other folders.
-final class AccessResources {
-    private final FolderPage own;
-    private final Access access;
-    private final FolderRegistry board;
-    private final Supplier<String> home;
-    private final DashboardFiles dashboard;
-
-    /// @param home supplies the URL at which browsers can reach this node
-    AccessResources(FolderPage own, FolderRegistry board, Supplier<String> home, DashboardFiles dashboard) {
-        this.own = own;
-        this.access = own.access();
-        this.board = board;
-        this.home = home;
-        this.dashboard = dashboard;
-    }
-
+///
+/// @param home supplies the URL at which browsers can reach this node
+record AccessResources(FolderPage own, FolderRegistry board, Supplier<String> home, DashboardFiles dashboard) {
     void link(ApiCall call) throws IOException, InterruptedException {
         RequestBodies.SignIn asked = call.body(RequestBodies.SignIn.class);
         Role role = Role.parse(ApiCall.required("role", asked.role()));
         Person person = new Person(Objects.requireNonNullElse(asked.name(), Person.BROWSER), role);
         String page = home.get();
         boolean isOpen = page.startsWith("http://");
-        call.act(() ->
-                Optional.of(isOpen ? page : page + Authorizer.SIGN_IN.substring(1) + "?link=" + access.link(person)));
+        call.act(() -> Optional.of(
+                isOpen
+                        ? page
+                        : page + Authorizer.SIGN_IN.substring(1) + "?link="
+                                + own.access().link(person)));
     }
 
     private record OpenFolder(String folder, String url, boolean isOwn) {}
@@ -70,8 +60,8 @@ final class AccessResources {
         HttpServletRequest request = call.request();
         HttpServletResponse response = call.response();
         List<String> links = request.isSecure() ? call.parameters("link") : List.of();
-        if (!signIn(access, links, response)
-                && Authorizer.person(request, access).isEmpty()) {
+        if (!signIn(own.access(), links, response)
+                && Authorizer.person(request, own.access()).isEmpty()) {
             Authorizer.challenge(request, response);
             dashboard.send(DashboardFiles.USED_LINK, call);
             return;

@@ -1,6 +1,5 @@
 package dev.lockstep.interfaces.api;
 
-import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
@@ -9,6 +8,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.history.query.Changes;
 import dev.lockstep.history.query.Changes.Answer;
+import dev.lockstep.history.query.FolderHistory;
 import dev.lockstep.history.query.SharedPolls;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.ApiCall;
@@ -20,7 +20,6 @@ import dev.lockstep.interfaces.node.Node;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -203,21 +202,19 @@ final class ChangeResources {
                 what,
                 Objects.requireNonNull(path).toString(),
                 from == null ? null : from.toString(),
-                type(entry.content()),
+                FolderHistory.type(entry.content()),
                 entry.content() instanceof Content.File file ? file.sizeBytes() : null,
                 entry.content() instanceof Content.File file && isReadable
                         ? file.digest().toString()
                         : null,
-                mode(entry.attributes()),
+                FolderHistory.mode(entry.attributes()),
                 entry.revision().toString(),
                 line.by().node().value(),
                 line.who().orElse(null),
-                line.by().clockMillis() == 0
-                        ? null
-                        : Instant.ofEpochMilli(line.by().clockMillis()).toString(),
+                FolderHistory.time(line.by().clockMillis()),
                 change.isPlaced(),
                 entry.content() instanceof Content.Symlink(Bytes target) ? Escaped.of(target) : null,
-                modified(entry.attributes()),
+                FolderHistory.modified(entry.attributes()),
                 entry.attributes().owner(),
                 entry.attributes().group(),
                 entry.id().value(),
@@ -226,21 +223,5 @@ final class ChangeResources {
 
     static String name(JournalLine.What what) {
         return what.name().toLowerCase(Locale.ROOT);
-    }
-
-    static String type(Content content) {
-        return switch (content) {
-            case Content.File _ -> "file";
-            case Content.Directory() -> "directory";
-            case Content.Symlink _ -> "symlink";
-        };
-    }
-
-    static String mode(Attributes attributes) {
-        return String.format(Locale.ROOT, "%04o", attributes.mode());
-    }
-
-    static String modified(Attributes attributes) {
-        return Instant.ofEpochSecond(0, attributes.mtimeNanos()).toString();
     }
 }

@@ -16,17 +16,7 @@ import java.util.Optional;
 
 /// Serves the requests that create, list and revoke API credentials. A credential belongs either to this node or
 /// to the whole cluster, and both kinds share one set of names.
-final class CredentialResources {
-    private final Access access;
-    private final ClusterAccess cluster;
-    private final HttpsServers servers;
-
-    CredentialResources(Access access, ClusterAccess cluster, HttpsServers servers) {
-        this.access = access;
-        this.cluster = cluster;
-        this.servers = servers;
-    }
-
+record CredentialResources(Access access, ClusterAccess cluster, HttpsServers servers) {
     void list(ApiCall call) throws IOException, InterruptedException {
         List<Responses.Granted> all = new ArrayList<>();
         access.list().forEach((name, role) -> all.add(new Responses.Granted(name, role, null, null)));

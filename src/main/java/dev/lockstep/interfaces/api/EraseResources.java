@@ -10,22 +10,13 @@ import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.ApiCall;
 import dev.lockstep.interfaces.api.request.PointInTimeParameter;
-import dev.lockstep.interfaces.node.Node;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the requests to erase the old versions of a path.
-final class EraseResources {
-    private final Eraser eraser;
-    private final Changes changes;
-
-    EraseResources(Node node) {
-        this.eraser = node.editing().eraser();
-        this.changes = node.queries().changes();
-    }
-
+record EraseResources(Eraser eraser, Changes changes) {
     /// Responds with a preview of the versions that would be erased, or starts the erasure. The response does not
     /// wait until all members have erased their copies. Clients can follow that progress in the node's status.
     void erase(ApiCall call) throws IOException, InterruptedException {

@@ -16,11 +16,11 @@ import dev.lockstep.interfaces.api.request.ApiCall;
 import dev.lockstep.interfaces.api.request.Clearance;
 import dev.lockstep.interfaces.api.request.PathParameter;
 import dev.lockstep.interfaces.api.request.PointInTimeParameter;
-import dev.lockstep.interfaces.node.Node;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,35 +28,13 @@ import org.jspecify.annotations.Nullable;
 /// Handles the requests that read a path in the folder: file contents, archives, listings and histories. Reads
 /// are linearizable by default. With `?consistency=local`, a read uses this node's own state, which may be stale.
 /// Every successful response contains the log index at which the data was read.
-final class HistoryResources {
-    private final FolderHistory history;
-    private final Archives archives;
-    private final Changes changes;
-    private final DiskUsage usage;
-
-    HistoryResources(Node node) {
-        this.history = node.queries().history();
-        this.archives = node.queries().archives();
-        this.changes = node.queries().changes();
-        this.usage = node.queries().usage();
-    }
-
+record HistoryResources(FolderHistory history, Archives archives, Changes changes, DiskUsage usage) {
     private static boolean isLocal(ApiCall call) {
         String consistency = call.request().getParameter("consistency");
         if (consistency != null && !consistency.equals("local") && !consistency.equals("linearizable")) {
             throw new IllegalArgumentException("consistency must be 'linearizable' (the default) or 'local'");
         }
         return "local".equals(consistency);
-    }
-
-    /// Converts the request parameter `at` to a log index. The index is -1 if the history does not reach back to
-    /// the requested time.
-    private Optional<Long> at(ApiCall call) throws IOException, InterruptedException {
-        String text = call.request().getParameter("at");
-        return text == null
-                ? Optional.empty()
-                : Optional.of(
-                        PointInTimeParameter.logIndex(call, changes, "at", text).orElse(-1));
     }
 
     /// Returns the result if the read succeeded. Otherwise sends an error response and returns null.
@@ -88,11 +66,11 @@ final class HistoryResources {
     }
 
     void file(ApiCall call) throws IOException, InterruptedException {
-        Optional<Long> at = at(call);
+        OptionalLong at = PointInTimeParameter.at(call, changes);
         RelativePath path = call.path();
         ReadResult.Found<FileRevision> found = found(
                 at.isPresent()
-                        ? history.find(path, at.get(), isLocal(call))
+                        ? history.find(path, at.getAsLong(), isLocal(call))
                         : history.find(path, ApiCall.revision(call.request()), isLocal(call)),
                 call);
         if (found != null && !refuseIfMoved(call)) {
@@ -104,7 +82,7 @@ final class HistoryResources {
 
     void list(ApiCall call) throws IOException, InterruptedException {
         boolean withDeleted = call.isSet("deleted");
-        Optional<Long> at = at(call);
+        OptionalLong at = PointInTimeParameter.at(call, changes);
         RelativePath path = call.path();
         FolderHistory.Excerpt excerpt =
                 new FolderHistory.Excerpt(call.parameter("after").map(HistoryResources::name), (int)
@@ -116,7 +94,7 @@ final class HistoryResources {
         call.load().awaitTurn();
         ReadResult.Found<Listing> found = found(
                 at.isPresent()
-                        ? history.list(path, excerpt, at.get(), isLocal(call))
+                        ? history.list(path, excerpt, at.getAsLong(), isLocal(call))
                         : history.list(path, excerpt, withDeleted, isLocal(call)),
                 call);
         if (found != null && !refuseIfMoved(call)) {

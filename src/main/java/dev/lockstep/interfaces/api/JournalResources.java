@@ -20,20 +20,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the requests for past changes: the journal (newest change first) and the timeline.
-final class JournalResources {
+record JournalResources(Changes changes) {
     private static final int LIMIT = 100;
     private static final int BUCKETS = 60;
     private static final int BUCKETS_MAX = 1_000;
-
-    private final Changes changes;
-
-    JournalResources(Changes changes) {
-        this.changes = changes;
-    }
 
     void journal(ApiCall call) throws IOException, InterruptedException {
         call.load().awaitTurn();
@@ -148,11 +143,9 @@ final class JournalResources {
                 .filter(each -> ChangeResources.name(each).equals(given))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("the parameter 'what' must be one of "
-                        + String.join(
-                                ", ",
-                                Arrays.stream(JournalLine.What.values())
-                                        .map(ChangeResources::name)
-                                        .toList())
+                        + Arrays.stream(JournalLine.What.values())
+                                .map(ChangeResources::name)
+                                .collect(Collectors.joining(", "))
                         + ", " + Responses.ChangeLine.ERASED + ", not '" + given.toLowerCase(Locale.ROOT) + "'"));
     }
 }

@@ -14,7 +14,6 @@ import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.ApiCall;
 import dev.lockstep.interfaces.api.request.PointInTimeParameter;
-import dev.lockstep.interfaces.node.Node;
 import dev.lockstep.interfaces.overview.ClusterOverview;
 import dev.lockstep.interfaces.overview.ClusterView;
 import jakarta.servlet.http.HttpServletResponse;
@@ -31,23 +30,11 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the requests to rewind a directory or the whole folder to an earlier point in time.
-final class RewindResources {
+record RewindResources(Rewinder rewinder, FirstImport firstImport, Changes changes, ClusterOverview overview) {
     private static final int INSUFFICIENT_STORAGE = 507;
     /// A special value of the request field `to`. It selects the point in time just before the directory was
     /// deleted. A rewind with this value restores only deleted entries.
     private static final String DELETION = "deletion";
-
-    private final Rewinder rewinder;
-    private final FirstImport firstImport;
-    private final Changes changes;
-    private final ClusterOverview overview;
-
-    RewindResources(Node node, ClusterOverview overview) {
-        this.rewinder = node.editing().rewinder();
-        this.firstImport = node.firstImport();
-        this.changes = node.queries().changes();
-        this.overview = overview;
-    }
 
     /// Responds with a preview of the rewind, or performs the rewind and streams the progress as JSON lines.
     void rewind(ApiCall call) throws IOException, InterruptedException {

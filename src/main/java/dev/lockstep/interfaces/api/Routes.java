@@ -8,6 +8,7 @@ import static dev.lockstep.interfaces.api.request.Route.Needs.FOLDER;
 import static dev.lockstep.interfaces.api.request.Route.Needs.NOTHING;
 import static dev.lockstep.interfaces.api.request.Route.Needs.WRITER;
 
+import dev.lockstep.history.query.Changes;
 import dev.lockstep.interfaces.api.request.Authorizer;
 import dev.lockstep.interfaces.api.request.ClusterAccess;
 import dev.lockstep.interfaces.api.request.Fields;
@@ -15,6 +16,7 @@ import dev.lockstep.interfaces.api.request.Role;
 import dev.lockstep.interfaces.api.request.Route;
 import dev.lockstep.interfaces.api.request.Route.GuestRule;
 import dev.lockstep.interfaces.node.Node;
+import dev.lockstep.interfaces.node.Queries;
 import dev.lockstep.interfaces.node.checks.FolderAccess.Wish;
 import dev.lockstep.interfaces.overview.ClusterOverview;
 import dev.lockstep.interfaces.overview.EventStream;
@@ -94,8 +96,12 @@ final class Routes {
             FolderPage own,
             FolderRegistry board,
             HttpsServers servers) {
-        files(new HistoryResources(node), new WriteResources(node.editing()), new PathResources(node));
-        conflicts(new ConflictResources(node.editing(), node.queries().history()));
+        Queries queries = node.queries();
+        files(
+                new HistoryResources(queries.history(), queries.archives(), queries.changes(), queries.usage()),
+                new WriteResources(node.editing().edits(), node.editing().uploads()),
+                new PathResources(node));
+        conflicts(new ConflictResources(node.editing(), queries.history()));
         locks(new LockResources(node.verification().locks()));
         changes(node, overview);
         state(new StateResources(node, overview, events, trends, board, mirrors));
@@ -137,7 +143,11 @@ final class Routes {
     private void changes(Node node, ClusterOverview overview) {
         ChangeResources changes = new ChangeResources(node, mirrors);
         TreeResources tree = new TreeResources(node, mirrors);
-        JournalResources journal = new JournalResources(node.queries().changes());
+        Changes committed = node.queries().changes();
+        JournalResources journal = new JournalResources(committed);
+        RewindResources rewinds =
+                new RewindResources(node.editing().rewinder(), node.firstImport(), committed, overview);
+        EraseResources erasures = new EraseResources(node.editing().eraser(), committed);
         SearchResources search = new SearchResources(node);
         addConfined(
                 "/v1/changes/",
@@ -151,8 +161,8 @@ final class Routes {
         add("GET", "/v1/timeline/", READ, NOTHING, REFUSED, journal::timeline);
         add("GET", "/v1/search", READ, NOTHING, asOnDisk(Wish.LIST, FOUND), search::search);
         add("GET", "/v1/deleted/", READ, NOTHING, asOnDisk(Wish.LIST, DELETIONS), search::deleted);
-        add("POST", "/v1/rewind/", WRITE, WRITER, REFUSED, new RewindResources(node, overview)::rewind);
-        add("POST", "/v1/erase/", ADMIN, WRITER, REFUSED, new EraseResources(node)::erase);
+        add("POST", "/v1/rewind/", WRITE, WRITER, REFUSED, rewinds::rewind);
+        add("POST", "/v1/erase/", ADMIN, WRITER, REFUSED, erasures::erase);
     }
 
     private void state(StateResources state) {

@@ -14,15 +14,9 @@ import java.util.List;
 
 /// Handles the requests that search for files by a part of their name, and that list deleted files. Both kinds of
 /// request read the local catalog of this node.
-final class SearchResources {
+record SearchResources(Node node) {
     private static final int LIMIT = 50;
     private static final int LIMIT_MAX = 1_000;
-
-    private final Node node;
-
-    SearchResources(Node node) {
-        this.node = node;
-    }
 
     /// The response of `/v1/deleted`.
     ///

@@ -10,6 +10,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.history.query.FileRevision;
+import dev.lockstep.history.query.FolderHistory;
 import dev.lockstep.history.query.ReadResult;
 import dev.lockstep.interfaces.api.request.AdmissionControl;
 import dev.lockstep.interfaces.api.request.ApiCall;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles the requests with which a client copies a directory tree: the list of all its entries (`/v1/entries`),
 /// and the content of a file by path and digest (`/v1/contents`).
-final class TreeResources {
+record TreeResources(Node node, ServedMirrors mirrors) {
     static final String IMMUTABLE = "max-age=31536000, immutable";
 
     private static final int PAST_TREE_BYTES = 2 << 20;
@@ -41,14 +42,6 @@ final class TreeResources {
 
     /// A file is verified before it is sent. From this size on, that work is subject to admission control.
     private static final int LARGE_BYTES = 1 << 20;
-
-    private final Node node;
-    private final ServedMirrors mirrors;
-
-    TreeResources(Node node, ServedMirrors mirrors) {
-        this.node = node;
-        this.mirrors = mirrors;
-    }
 
     /// Sends a content. Its URL always has the same bytes, so the response may be cached indefinitely.
     void content(ApiCall call) throws IOException, InterruptedException {
@@ -61,7 +54,7 @@ final class TreeResources {
             call.response().setStatus(HttpServletResponse.SC_NO_CONTENT);
             return;
         }
-        OptionalLong at = at(call);
+        OptionalLong at = PointInTimeParameter.at(call, node.queries().changes());
         if (!ChangeResources.beginRead(node, call, at.orElse(0))) {
             return;
         }
@@ -89,18 +82,9 @@ final class TreeResources {
         }
     }
 
-    private OptionalLong at(ApiCall call) throws IOException, InterruptedException {
-        String text = call.request().getParameter("at");
-        return text == null
-                ? OptionalLong.empty()
-                : OptionalLong.of(
-                        PointInTimeParameter.logIndex(call, node.queries().changes(), "at", text)
-                                .orElse(-1));
-    }
-
     /// Streams the entries as one JSON object per line. A directory is sent before the entries that it contains.
     void entries(ApiCall call) throws IOException, InterruptedException {
-        OptionalLong at = at(call);
+        OptionalLong at = PointInTimeParameter.at(call, node.queries().changes());
         if (!ChangeResources.beginRead(node, call, at.orElse(0))) {
             return;
         }
@@ -192,7 +176,7 @@ final class TreeResources {
     private static Map<String, @Nullable Object> shown(Entry entry, RelativePath path, ApiCall call) {
         Map<String, @Nullable Object> shown = new LinkedHashMap<>();
         shown.put("path", path.toString());
-        shown.put("type", ChangeResources.type(entry.content()));
+        shown.put("type", FolderHistory.type(entry.content()));
         if (entry.content() instanceof Content.File file) {
             shown.put("size", file.sizeBytes());
             shown.put(
@@ -201,8 +185,8 @@ final class TreeResources {
         } else if (entry.content() instanceof Content.Symlink(Bytes target)) {
             shown.put("target", Escaped.of(target));
         }
-        shown.put("mode", ChangeResources.mode(entry.attributes()));
-        shown.put("modified", ChangeResources.modified(entry.attributes()));
+        shown.put("mode", FolderHistory.mode(entry.attributes()));
+        shown.put("modified", FolderHistory.modified(entry.attributes()));
         shown.put("owner", entry.attributes().owner());
         shown.put("group", entry.attributes().group());
         shown.put("revision", entry.revision().toString());

@@ -10,7 +10,6 @@ import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.AdmissionControl;
 import dev.lockstep.interfaces.api.request.ApiCall;
 import dev.lockstep.interfaces.api.request.ETags;
-import dev.lockstep.interfaces.node.Editing;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -22,19 +21,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Handles the requests that upload, delete or restore files.
-final class WriteResources {
+record WriteResources(Edits edits, Uploads uploads) {
     private static final int INSUFFICIENT_STORAGE = 507;
     private static final Pattern UPLOAD = Pattern.compile("[A-Za-z0-9-]{16,64}");
     private static final Pattern REST = Pattern.compile("bytes (\\d{1,18})-(\\d{1,18})/(\\d{1,18})");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-    private final Edits edits;
-    private final Uploads uploads;
-
-    WriteResources(Editing editing) {
-        this.edits = editing.edits();
-        this.uploads = editing.uploads();
-    }
 
     private Edits edits(ApiCall call) {
         return edits.by(call.person().name());

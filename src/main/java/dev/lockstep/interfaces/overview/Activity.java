@@ -52,8 +52,7 @@ final class Activity {
     static List<Line> lines(List<Happening> happenings) {
         Collection<List<Happening>> groups = groups(happenings, RelativePath::parent);
         if (groups.size() > LINES_MAX) {
-            groups = groups(
-                    happenings, path -> new RelativePath(path.names().subList(0, Math.min(1, path.depth() - 1))));
+            groups = groups(happenings, path -> path.parent().ancestor(1));
         }
         List<Line> lines = new ArrayList<>(groups.stream().map(Activity::line).toList());
         if (lines.size() > LINES_MAX) {
@@ -79,14 +78,8 @@ final class Activity {
             String from = last.from() == null ? null : last.from().toString();
             return new Line(last.at(), last.node(), last.what(), last.path().toString(), from, 1, bytes);
         }
-        RelativePath common = last.path().parent();
-        while (!group.stream().map(Happening::path).allMatch(startsWith(common))) {
-            common = common.parent();
-        }
+        RelativePath common =
+                group.stream().map(Happening::path).reduce(last.path().parent(), RelativePath::commonAncestor);
         return new Line(last.at(), last.node(), last.what(), common + "/", null, group.size(), bytes);
-    }
-
-    private static java.util.function.Predicate<RelativePath> startsWith(RelativePath directory) {
-        return path -> path.startsWith(directory);
     }
 }

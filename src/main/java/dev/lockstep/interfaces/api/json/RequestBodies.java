@@ -77,7 +77,6 @@ public final class RequestBodies {
     /// Transfers the vote of the member `node` to the member `to`.
     public record TransferVote(String node, String to) {}
 
-    /// Prepares for the loss of a member.
     public record PrepareLoss(String node) {}
 
     public record Lead(String node) {}

@@ -11,10 +11,10 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HexFormat;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -34,8 +34,8 @@ public final class Access {
     private final Path state;
     private final InstantSource clock;
     private final Map<String, Credential> credentials = new TreeMap<>();
-    private final Map<Digest, Ticket> links = new LinkedHashMap<>();
-    private final Map<Digest, Ticket> sessions = new LinkedHashMap<>();
+    private final SequencedMap<Digest, Ticket> links = new LinkedHashMap<>();
+    private final SequencedMap<Digest, Ticket> sessions = new LinkedHashMap<>();
 
     private record Credential(Role role, Digest secret) {}
 
@@ -115,12 +115,8 @@ public final class Access {
 
     private void write() throws IOException {
         StringBuilder text = new StringBuilder();
-        credentials.forEach((name, credential) -> text.append(name)
-                .append(' ')
-                .append(credential.role())
-                .append(' ')
-                .append(credential.secret())
-                .append('\n'));
+        credentials.forEach(
+                (name, credential) -> text.append(name + " " + credential.role() + " " + credential.secret() + "\n"));
         CheckedFile.write(files, state, FILE, text.toString());
     }
 
@@ -153,12 +149,10 @@ public final class Access {
         return known(sessions, session);
     }
 
-    private String remember(Map<Digest, Ticket> tickets, Person person, Duration life) {
+    private String remember(SequencedMap<Digest, Ticket> tickets, Person person, Duration life) {
         tickets.values().removeIf(ticket -> ticket.untilMillis() < clock.millis());
         if (tickets.size() >= REMEMBERED_MAX) {
-            Iterator<Digest> oldest = tickets.keySet().iterator();
-            oldest.next();
-            oldest.remove();
+            tickets.pollFirstEntry();
         }
         String secret = secret();
         tickets.put(digest(secret), new Ticket(person, clock.millis() + life.toMillis()));
@@ -175,7 +169,6 @@ public final class Access {
         return Digest.of(Bytes.utf8(secret));
     }
 
-    /// Generates a random secret.
     public static String secret() {
         byte[] secret = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(secret);

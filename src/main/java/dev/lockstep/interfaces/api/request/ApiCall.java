@@ -19,38 +19,21 @@ import tools.jackson.databind.json.JsonMapper;
 /// One API request that has passed authorization, together with its response. Every JSON response is sent through
 /// this class, which hides restricted fields from guests (unprivileged local users). Only the thread of the
 /// request uses this object.
-public final class ApiCall {
+///
+/// @param body the JSON body of a POST request, or an empty object for other methods
+public record ApiCall(
+        HttpServletRequest request,
+        HttpServletResponse response,
+        Authorizer.Pass pass,
+        AdmissionControl.Share load,
+        JsonNode body) {
     public static final String INDEX = "Lockstep-Index";
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
     private static final long TIMEOUT_MILLIS_MAX = 3_600_000;
     private static final long TIMEOUT_MILLIS_DEFAULT = 30_000;
 
-    private final HttpServletRequest request;
-    private final HttpServletResponse response;
-    private final Authorizer.Pass pass;
-    private final AdmissionControl.Share load;
-    private final JsonNode body;
-
-    /// @param body the JSON body of a POST request, or an empty object for other methods
-    public ApiCall(
-            HttpServletRequest request,
-            HttpServletResponse response,
-            Authorizer.Pass pass,
-            AdmissionControl.Share load,
-            JsonNode body) {
-        this.request = request;
-        this.response = response;
-        this.pass = pass;
-        this.load = load;
-        this.body = body;
-    }
-
     // --- the request ---
-
-    public HttpServletRequest request() {
-        return request;
-    }
 
     public Person person() {
         return pass.person();
@@ -58,10 +41,6 @@ public final class ApiCall {
 
     public Clearance clearance() {
         return pass.clearance();
-    }
-
-    public AdmissionControl.Share load() {
-        return load;
     }
 
     public boolean isHead() {
@@ -130,10 +109,6 @@ public final class ApiCall {
     }
 
     // --- the response ---
-
-    public HttpServletResponse response() {
-        return response;
-    }
 
     public void json(Object value) throws IOException {
         json(HttpServletResponse.SC_OK, value);

@@ -15,10 +15,8 @@ import java.util.SortedMap;
 ///
 /// A node accepts such a credential only if the leader has confirmed the node's catalog within [#LEASE]. A node
 /// that was down, has just joined or is disconnected therefore never accepts a revoked credential.
-public final class ClusterAccess {
+public record ClusterAccess(Node node) {
     private static final Duration LEASE = Duration.ofSeconds(1);
-
-    private final Node node;
 
     /// The result of checking a secret.
     sealed interface Authentication {
@@ -30,10 +28,6 @@ public final class ClusterAccess {
         ///
         /// @param isKnown whether this node's catalog has the credential
         record NoQuorum(boolean isKnown) implements Authentication {}
-    }
-
-    public ClusterAccess(Node node) {
-        this.node = node;
     }
 
     Authentication check(Digest secret) throws InterruptedException {

@@ -4,13 +4,18 @@ import dev.lockstep.history.query.Changes;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.OptionalLong;
-import java.util.regex.Pattern;
 
 /// Parses a request parameter that specifies a point in time, either as a log index or as an RFC 3339 time.
 public final class PointInTimeParameter {
-    private static final Pattern LOG_INDEX = Pattern.compile("\\d{1,18}");
-
     private PointInTimeParameter() {}
+
+    /// Converts the parameter `at` to a log index, which is -1 if the history does not reach back to that time.
+    public static OptionalLong at(ApiCall call, Changes changes) throws AdmissionControl.Busy, InterruptedException {
+        String text = call.request().getParameter("at");
+        return text == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(logIndex(call, changes, "at", text).orElse(-1));
+    }
 
     /// Converts the parameter to a log index. The search for a time reads the journal, and is therefore subject
     /// to admission control.
@@ -21,7 +26,7 @@ public final class PointInTimeParameter {
     /// @throws IllegalArgumentException if the text is neither a log index nor a time
     public static OptionalLong logIndex(ApiCall call, Changes changes, String name, String text)
             throws AdmissionControl.Busy, InterruptedException {
-        if (LOG_INDEX.matcher(text).matches()) {
+        if (ApiCall.isNumber(text)) {
             return OptionalLong.of(Long.parseLong(text));
         }
         try {
