@@ -84,7 +84,11 @@ class ArchitectureTest {
                         .filter(type -> topPackageOf(type).equals("cli"))
                         .flatMap(type ->
                                 type.getDirectDependenciesFromSelf().stream().map(Dependency::getTargetClass))
-                        .filter(target -> isWritten(target) && !target.isRecord())
+                        .filter(target -> isWritten(target)
+                                && (!target.isRecord()
+                                        || target.getFields().stream()
+                                                .anyMatch(field -> isCollaborator(field.getRawType())
+                                                        && !field.getRawType().isRecord())))
                         .map(ArchitectureTest::topPackageOf))
                 .doesNotContain("query", "edit", "rewind", "retention", "verify", "overview");
     }

@@ -43,7 +43,7 @@ record ModelDatabase(int pageBytes) {
     }
 
     byte[] journal(byte[] before, byte[] after) {
-        List<Integer> pages = changedPages(after, before);
+        List<Integer> pages = changedPages(/* before= */ after, /* after= */ before);
         ByteBuffer out = ByteBuffer.allocate(SECTOR + pages.size() * (pageBytes + 8));
         out.putLong(JOURNAL_MAGIC)
                 .putInt(pages.size())

@@ -16,6 +16,7 @@ public enum CompanionFile {
 
     public static final List<CompanionFile> ALL = List.of(values());
 
+    @SuppressWarnings("ImmutableEnumChecker") // Bytes is immutable
     private final Bytes suffix;
 
     CompanionFile(String suffix) {

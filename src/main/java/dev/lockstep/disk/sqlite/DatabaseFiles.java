@@ -70,7 +70,8 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
         return new Stamps(
                 main,
                 Stream.of(stat(beside(CompanionFile.JOURNAL)), stat(beside(CompanionFile.WAL)))
-                        .filter(log -> log != null && log.sizeBytes() > 0)
+                        .<Stamp>flatMap(Stream::ofNullable)
+                        .filter(log -> log.sizeBytes() > 0)
                         .toList());
     }
 

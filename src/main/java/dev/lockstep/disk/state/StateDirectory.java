@@ -184,6 +184,11 @@ public final class StateDirectory implements AutoCloseable {
         raiseFormat(StateFormat.EXTENDED_ATTRIBUTES);
     }
 
+    /// Like [#useOwnerNumbers], for a cluster that replicates the images of SQLite databases.
+    public void useDatabases() {
+        raiseFormat(StateFormat.DATABASES);
+    }
+
     private void raiseFormat(int version) {
         try {
             if (raisedFormat < version) {

@@ -20,7 +20,11 @@ final class StateFormat {
     /// folder index may contain such attributes.
     static final int EXTENDED_ATTRIBUTES = 3;
 
-    private static final int NEWEST = EXTENDED_ATTRIBUTES;
+    /// The format version once a SQLite database is replicated as an image. Its index record no longer describes
+    /// its bytes.
+    static final int DATABASES = 4;
+
+    private static final int NEWEST = DATABASES;
     private static final Pattern FORM = Pattern.compile("format (\\d{1,9})\nbuild (.*)\n");
 
     private StateFormat() {}

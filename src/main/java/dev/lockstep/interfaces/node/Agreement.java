@@ -3,6 +3,7 @@ package dev.lockstep.interfaces.node;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.consensus.Consensus;
 import dev.lockstep.cluster.consensus.ratis.RatisConfig;
 import dev.lockstep.cluster.consensus.ratis.RatisConsensus;
@@ -53,6 +54,9 @@ record Agreement(
             }
             if (catalog.extendedAttributes() != AttributeSelection.NONE) {
                 run.directory().useExtendedAttributes();
+            }
+            if (catalog.read(Catalog.View::format) >= CommandCodec.DATABASES) {
+                run.directory().useDatabases();
             }
             comparison.applied(logIndex);
             progress.passed(logIndex);

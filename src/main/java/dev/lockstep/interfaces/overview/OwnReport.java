@@ -70,7 +70,7 @@ final class OwnReport {
                 .setReach(reach(status))
                 .setMissing(status.missing())
                 .setFolder(status.folder())
-                .setIsUnsettled(!status.inSync())
+                .setIsUnsettled(!status.inSync() || status.databases().lagMillis() > 0)
                 .addAllOtherClusters(status.otherClusters())
                 .addAllFailingHooks(failingHooks);
         Optional.ofNullable(status.pod())

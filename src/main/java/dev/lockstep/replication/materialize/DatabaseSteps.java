@@ -6,12 +6,10 @@ import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
-import dev.lockstep.disk.content.ContentCheck;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.Staging;
 import dev.lockstep.disk.content.UndoneFiles;
 import dev.lockstep.disk.content.read.FileDigests;
-import dev.lockstep.disk.content.read.OpenContent;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.metadata.Stamp;
@@ -144,13 +142,11 @@ public record DatabaseSteps(
         if (!(by.content() instanceof Content.File image) || !mayBeDatabase(image) || !isWritable) {
             return close(item);
         }
-        try (OpenContent open = contents.open(image.digest(), ContentCheck.NONE)) {
-            if (open == null) {
-                return new StepResult.Missing(image, at.path(), Optional.empty());
-            }
-            if (!DatabaseFiles.isImage(open.first(32).buffer(), image.sizeBytes())) {
-                return close(item);
-            }
+        if (contents.locate(image.digest()).isEmpty()) {
+            return new StepResult.Missing(image, at.path(), Optional.empty());
+        }
+        if (!contents.images().isImage(image.digest())) {
+            return close(item);
         }
         return item.stamp().links() > 1
                 ? new StepResult.Refused(

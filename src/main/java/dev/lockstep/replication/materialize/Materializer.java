@@ -117,19 +117,20 @@ public final class Materializer {
 
     /// Runs a step that changes an existing file or directory.
     public StepResult run(Step.OnItem step) {
-        StepResult result = locations.act(
-                step.item().diskName(),
-                at -> databases.run(step, at) instanceof StepResult ofDatabase
-                        ? ofDatabase
-                        : switch (step) {
-                            case Step.Replace(Item item, Entry by, boolean isGrown) -> replace(item, by, isGrown, at);
-                            case Step.Resume(Item item, Optional<Entry> current) -> appends.resume(item, current, at);
-                            case Step.Move(Item item, DiskName to) -> moves.move(item, to, at);
-                            case Step.SetAside(Item item, Inode directory) -> moves.setAside(item, directory, at);
-                            case Step.Exchange exchange -> moves.exchange(exchange, at);
-                            case Step.SetAttributes(Item item, Attributes to) -> setAttributes(item, to, at);
-                            case Step.Remove(Item item) -> removals.remove(item, at);
-                        });
+        StepResult result = locations.act(step.item().diskName(), at -> {
+            StepResult ofDatabase = databases.run(step, at);
+            return ofDatabase != null
+                    ? ofDatabase
+                    : switch (step) {
+                        case Step.Replace(Item item, Entry by, boolean isGrown) -> replace(item, by, isGrown, at);
+                        case Step.Resume(Item item, Optional<Entry> current) -> appends.resume(item, current, at);
+                        case Step.Move(Item item, DiskName to) -> moves.move(item, to, at);
+                        case Step.SetAside(Item item, Inode directory) -> moves.setAside(item, directory, at);
+                        case Step.Exchange exchange -> moves.exchange(exchange, at);
+                        case Step.SetAttributes(Item item, Attributes to) -> setAttributes(item, to, at);
+                        case Step.Remove(Item item) -> removals.remove(item, at);
+                    };
+        });
         if (result instanceof StepResult.Changed) {
             moves.missIfGone(step.item().inode());
         }

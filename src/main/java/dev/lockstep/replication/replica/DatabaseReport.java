@@ -12,6 +12,7 @@ import dev.lockstep.replication.scan.Scans;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /// The state of the databases in this node's folder.
 ///
@@ -35,15 +36,19 @@ public record DatabaseReport(List<RelativePath> contested, List<Problem> warning
                 contested.add(database.path());
             }
         }
-        long lagNanos =
-                scans.databases().unsent().values().stream().max(Long::compare).orElse(0L);
+        Map<RelativePath, Long> unsent = scans.databases().unsent();
+        long lagNanos = unsent.values().stream().max(Long::compare).orElse(0L);
         for (Inode file : trees.index().databases().all()) {
             IndexRecord record = trees.index().record(file);
             RelativePath path = record == null ? null : trees.index().path(record);
             if (record == null || path == null) {
                 continue;
             }
-            trees.index().databases().fork(record).ifPresent(_ -> contested.add(path));
+            if (trees.index().databases().fork(record).isPresent()
+                    || (unsent.containsKey(path)
+                            && unplaceable.stream().map(Problem::path).anyMatch(path::equals))) {
+                contested.add(path);
+            }
             RemoteChange.Since waiting = trees.incoming().since(record.id());
             lagNanos = Math.max(lagNanos, waiting == null ? 0 : nowNanos - waiting.nanos());
             if (record.content() instanceof Content.File image && image.sizeBytes() > IMAGE_BYTES_MAX) {

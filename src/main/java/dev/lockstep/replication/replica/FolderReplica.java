@@ -687,7 +687,12 @@ public final class FolderReplica implements AutoCloseable {
     /// @param entries the entries to wait for; an empty set means all entries
     /// @return completes with the paths and error reasons of some of the entries that cannot be written
     public CompletableFuture<List<Problem>> placed(long logIndex, Set<EntryId> entries) {
-        return ask(placed -> barriers.addPlaced(logIndex, entries, placed));
+        return ask(placed -> {
+            if (entries.isEmpty()) {
+                placing.steps().forks().release(new Subtree(RelativePath.ROOT));
+            }
+            barriers.addPlaced(logIndex, entries, placed);
+        });
     }
 
     /// Returns whether the folder already has every commit up to `logIndex`, except for entries that this node
@@ -734,7 +739,6 @@ public final class FolderReplica implements AutoCloseable {
                 scanning.hints().size()
                         + proposals.pending()
                         + scans.size()
-                        + scans.databases().unsent().size()
                         + backlog.outgoing().toPropose(),
                 scans.some(PENDING_SHOWN),
                 paths.held(PENDING_SHOWN),

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -263,6 +264,19 @@ final class ChangingFilesTest {
             write();
             solo.pass(Duration.ofSeconds(1));
             assertCommitted();
+        }
+    }
+
+    @Test
+    void eventOfAnEarlierSaveDoesNotCommitAFileThatWasJustTruncated() throws IOException {
+        start(100);
+        try (var _ = Files.newOutputStream(image)) {
+            solo.wallClock = InstantSource.fixed(
+                    Files.getLastModifiedTime(image).toInstant().plusMillis(50));
+            solo.replica().hint(new Hint.Dirty(IMAGE, Hint.Cause.CLOSED));
+            solo.pass(Duration.ofMillis(100));
+
+            assertThat(solo.entry("vm/disk.raw").content()).isEqualTo(SoloFolder.file("\0".repeat(100)));
         }
     }
 }

@@ -30,8 +30,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Scans the live SQLite databases. The content of such a file is its latest image, which a worker captures at the
@@ -142,7 +144,7 @@ public final class LiveDatabases {
             schedule(one, SETTLE_NANOS + RETRY_NANOS);
         }
         // An empty file may turn out not to be a database.
-        return one != null && (one.image != null && one.image.sizeBytes() > 0);
+        return one != null && one.image != null && one.image.sizeBytes() > 0;
     }
 
     private @Nullable Database find(RelativePath path, boolean hadCompanion) {
@@ -186,7 +188,7 @@ public final class LiveDatabases {
             if (isDue) {
 
                 RelativePath path = pathOf(one.getKey());
-                scan.accept(path);
+                Stream.of(path, one.getKey().path).distinct().forEach(scan);
                 // Companions that an older release has replicated leave the folder index.
                 CompanionFile.namesBeside(path.name()).stream()
                         .map(path.parent()::child)
@@ -345,17 +347,44 @@ public final class LiveDatabases {
         boolean mayLock = one.failures >= UNLOCKED_ATTEMPTS;
         Content previous = Objects.requireNonNullElse(one.image, new Content.Directory());
         Capture capture = new Capture(recognition.filesAt(one.path), stamp -> !proof.isChangedThisTick(stamp));
-        run(
-                one,
-                () -> contents.images()
-                        .stage(capture, () -> mayLock && clock.getAsLong() - nowNanos < LOCK_NANOS_MAX, previous),
-                image -> {
-                    boolean isSettled = image.stamps().all().allMatch(stamp -> proof.isOlderThan(stamp, settledNanos));
-                    captured(one, image, isSettled);
-                    one.imageSinceNanos = one.outdatedSinceNanos;
-                    one.outdatedSinceNanos = nowNanos;
-                    one.satisfied = Math.max(one.satisfied, demanded);
+        one.isBusy = true;
+        workers++;
+        background.run(
+                () -> attempt(capture, () -> mayLock && clock.getAsLong() - nowNanos < LOCK_NANOS_MAX, previous),
+                attempt -> {
+                    one.isBusy = false;
+                    workers--;
+                    one.error = attempt.error();
+                    one.failures = attempt.image().isPresent() ? 0 : one.failures + 1;
+                    one.retryNanos = clock.getAsLong()
+                            + (RETRY_NANOS << Math.min(one.failures / UNLOCKED_ATTEMPTS, DOUBLINGS_MAX));
+                    attempt.image()
+                            .filter(image -> one.file.equals(DatabaseRecognition.identity(
+                                    one.path, image.stamps().main())))
+                            .ifPresent(image -> {
+                                captured(
+                                        one,
+                                        image,
+                                        image.stamps().all().allMatch(stamp -> proof.isOlderThan(stamp, settledNanos)));
+                                one.imageSinceNanos = one.outdatedSinceNanos;
+                                one.outdatedSinceNanos = nowNanos;
+                                one.satisfied = Math.max(one.satisfied, demanded);
+                            });
+                    schedule(one, 0);
                 });
+    }
+
+    /// Both fields are empty if a program has interfered.
+    private record Attempt(
+            Optional<DatabaseImages.Image> image, @Nullable String error) {}
+
+    private Attempt attempt(Capture capture, BooleanSupplier mayLock, Content previous) {
+        try {
+            return new Attempt(contents.images().stage(capture, mayLock, previous), null);
+        } catch (IOException failure) {
+            boolean isMoved = failure instanceof FolderException refused && refused.errno() == Errno.NOT_FOUND;
+            return new Attempt(Optional.empty(), isMoved ? null : failure.getMessage());
+        }
     }
 
     private void captured(Database one, DatabaseImages.Image image, boolean isSettled) {
@@ -378,37 +407,6 @@ public final class LiveDatabases {
 
     private static long checksum(Content image) {
         return new Checksum().add(image).value();
-    }
-
-    /// Work on a database, whose result is empty if a program has interfered.
-    private interface Work<T> {
-        Optional<T> run() throws IOException;
-    }
-
-    private <T> void run(Database one, Work<T> work, Consumer<T> done) {
-        record Ended<R>(Optional<R> result, @Nullable String error) {}
-        one.isBusy = true;
-        workers++;
-        background.<Ended<T>>run(
-                () -> {
-                    try {
-                        return new Ended<>(work.run(), null);
-                    } catch (IOException failure) {
-                        boolean isMoved =
-                                failure instanceof FolderException refused && refused.errno() == Errno.NOT_FOUND;
-                        return new Ended<>(Optional.empty(), isMoved ? null : failure.getMessage());
-                    }
-                },
-                ended -> {
-                    one.isBusy = false;
-                    workers--;
-                    one.error = ended.error();
-                    one.failures = ended.result().isPresent() ? 0 : one.failures + 1;
-                    one.retryNanos = clock.getAsLong()
-                            + (RETRY_NANOS << Math.min(one.failures / UNLOCKED_ATTEMPTS, DOUBLINGS_MAX));
-                    ended.result().ifPresent(done);
-                    schedule(one, 0);
-                });
     }
 
     // --- placing ---

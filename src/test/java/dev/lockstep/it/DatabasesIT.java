@@ -1,0 +1,79 @@
+package dev.lockstep.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Runs the `sqlite3` command on real nodes.
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+final class DatabasesIT {
+
+    private static final Duration SOON = Duration.ofMinutes(1);
+
+    @Test
+    void applicationKeepsItsDatabaseWhileOtherServersReadAndWriteIt() throws Exception {
+        try (LocalCluster cluster = LocalCluster.founded(List.of(), 1, 2, 3)) {
+            run(cluster, Area.open(cluster, "app"));
+        }
+    }
+
+    private static void run(LocalCluster cluster, Area area) throws Exception {
+        Process application = new ProcessBuilder("sqlite3", "app.db")
+                .directory(area.on(1).toFile())
+                .redirectErrorStream(true)
+                .start();
+        try {
+            assertThat(ask(application, "pragma journal_mode = wal;")).isEqualTo("wal");
+            assertThat(ask(application, "create table t(x); insert into t values ('a'); select x from t;"))
+                    .isEqualTo("a");
+            assertThat(cluster.node(1).httpApi().sync(true, SOON).statusCode()).isEqualTo(200);
+
+            assertThat(area.on(2)).isDirectoryNotContaining("glob:**-wal");
+            assertThat(rows(area.on(2), "app.db")).isEqualTo("a");
+            assertThat(cluster.node(2)
+                            .httpApi()
+                            .delete("/v1/files/" + area.name() + "/app.db")
+                            .body())
+                    .contains("in use on node1");
+
+            Shell.in(area.on(2), "sqlite3 -cmd '.timeout 9000' app.db \"insert into t values ('b')\"");
+            Await.until(
+                    "the other version waits",
+                    SOON,
+                    () -> !cluster.node(1).status().get("unplaceable").isEmpty());
+            assertThat(ask(application, "insert into t values ('c'); select group_concat(x) from t;"))
+                    .isEqualTo("a,c");
+
+            Await.byCommand(
+                    "the application has the name again",
+                    SOON,
+                    () -> rows(area.on(3), "app.db").equals("a,c"));
+            Await.byCommand(
+                    "the other side is a conflict copy",
+                    SOON,
+                    () -> rows(area.on(3), "app*conflict*.db").equals("a,b"));
+        } finally {
+            application.outputWriter().close();
+            application.waitFor();
+        }
+    }
+
+    private static String ask(Process application, String statements) throws IOException {
+        application.outputWriter().append(statements).append('\n').flush();
+        return application.inputReader().readLine();
+    }
+
+    private static String rows(Path directory, String glob) throws Exception {
+        return Shell.in(
+                        directory,
+                        "for f in " + glob
+                                + "; do [ ! -f \"$f\" ] || sqlite3 -cmd '.timeout 9000' \"$f\" 'select group_concat(x) from t'; done")
+                .strip();
+    }
+}
