@@ -453,18 +453,7 @@ public final class ContentStore {
 
     private @Nullable OpenContent openHashed(Digest digest) throws IOException {
         OpenContent open = open(digest, ContentCheck.STORED_FILES);
-        if (open == null) {
-            return null;
-        }
-        boolean isRight = false;
-        try {
-            isRight = open.digest().equals(digest);
-            return isRight ? open : null;
-        } finally {
-            if (!isRight) {
-                open.close();
-            }
-        }
+        return open == null ? null : open.verified(digest);
     }
 
     /// Returns an object that opens many file contents one after another. It is faster than [#open] if the files
@@ -530,7 +519,7 @@ public final class ContentStore {
             throws IOException {
         OpenContent open = open(content.digest(), verifies ? ContentCheck.STORED_FILES : ContentCheck.NONE);
         OpenContent own = open instanceof OpenFile file ? file.toSend(content, verifies) : open;
-        own = own instanceof JoinedContent joined ? joined.verified(content) : own;
+        own = own instanceof JoinedContent joined ? joined.verified(content.digest()) : own;
         return own == null ? inFolder.openBeginning(path, content) : own;
     }
 

@@ -48,9 +48,7 @@ public final class MovedContents {
         try {
             from.rmdir(source);
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.NOT_EMPTY) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.NOT_EMPTY);
         }
     }
 

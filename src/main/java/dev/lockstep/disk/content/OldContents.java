@@ -101,9 +101,7 @@ public final class OldContents {
         try {
             return state.openRead(path(digest));
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.NOT_FOUND) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.NOT_FOUND);
             return null;
         }
     }

@@ -77,8 +77,6 @@ public final class Receiver implements AutoCloseable {
         void run() throws IOException;
     }
 
-    /// Creates a receiver that writes to `file`.
-    ///
     /// @param part the temporary name that the file has until it is finished
     Receiver(
             FileHandle file,

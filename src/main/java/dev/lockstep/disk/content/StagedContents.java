@@ -54,10 +54,8 @@ public final class StagedContents {
             state.fsyncDirectory(staged);
             return true;
         } catch (FolderException failure) {
-            if (failure.errno() == Errno.NOT_FOUND) {
-                return false;
-            }
-            throw failure;
+            failure.rethrowUnless(Errno.NOT_FOUND);
+            return false;
         }
     }
 
@@ -72,10 +70,8 @@ public final class StagedContents {
             state.rename(files.stagedPath(digest), state, target, RenameMode.REPLACE);
             return true;
         } catch (FolderException failure) {
-            if (failure.errno() == Errno.NOT_FOUND) {
-                return false;
-            }
-            throw failure;
+            failure.rethrowUnless(Errno.NOT_FOUND);
+            return false;
         }
     }
 
@@ -127,9 +123,7 @@ public final class StagedContents {
         try {
             state.rename(files.stagedPath(digest), state, files.historyPath(digest), RenameMode.REPLACE);
         } catch (FolderException failure) {
-            if (failure.errno() != Errno.NOT_FOUND) {
-                throw failure;
-            }
+            failure.rethrowUnless(Errno.NOT_FOUND);
         }
     }
 }

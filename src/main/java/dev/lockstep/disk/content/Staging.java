@@ -63,8 +63,6 @@ public final class Staging {
     /// The extended attributes to set on the file that is currently being staged.
     private LocalAttributes kept = LocalAttributes.NONE;
 
-    /// Creates the staging area for one run of the node.
-    ///
     /// @param beside the staging directory on the same disk as the root of the folder
     /// @param incarnation a counter of this node's starts, which keeps file names unique across restarts
     public Staging(Location beside, ContentStore contents, FolderIndex index, long incarnation, Owners owners) {

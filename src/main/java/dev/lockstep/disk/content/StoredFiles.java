@@ -196,9 +196,7 @@ public final class StoredFiles {
             // Mark the file as verified, so that the next lookup does not have to read it again.
             remember(digest, state.stat(path));
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.EXISTS) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.EXISTS);
             state.unlinkIfThere(displaced);
         }
     }

@@ -313,7 +313,7 @@ public final class UndoneFiles {
             }
             current = top;
         }
-        RelativePath copy = below(top, path);
+        RelativePath copy = top.resolve(path);
         makeDirectory(state, copy.parent());
         return copy;
     }
@@ -322,17 +322,12 @@ public final class UndoneFiles {
     /// directories.
     private boolean isTaken(RelativePath top, RelativePath path) throws IOException {
         for (RelativePath at = path; !at.isRoot(); at = at.parent()) {
-            Stamp there = state.stat(below(top, at));
+            Stamp there = state.stat(top.resolve(at));
             if (there != null) {
                 return at.equals(path) || there.kind() != Kind.DIRECTORY;
             }
         }
         return false;
-    }
-
-    private static RelativePath below(RelativePath top, RelativePath path) {
-        return new RelativePath(
-                Stream.concat(top.names().stream(), path.names().stream()).toList());
     }
 
     /// Creates a directory and its missing parents. They are durable when this method returns.

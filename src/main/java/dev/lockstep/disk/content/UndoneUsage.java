@@ -115,9 +115,7 @@ public final class UndoneUsage {
         try {
             state.forEachItem(directory, item -> !item.isNameable() || visitor.visit(item));
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.NOT_FOUND) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.NOT_FOUND);
         }
     }
 
@@ -142,10 +140,8 @@ public final class UndoneUsage {
             state.rmdir(directory);
             return true;
         } catch (FolderException refused) {
-            if (refused.errno() == Errno.NOT_EMPTY) {
-                return false;
-            }
-            throw refused;
+            refused.rethrowUnless(Errno.NOT_EMPTY);
+            return false;
         }
     }
 

@@ -8,12 +8,7 @@ import java.util.List;
 
 /// Opens an entry below a root descriptor without following symlinks or leaving the root. Uses openat2(2), in
 /// several steps if the path is too long for one call. On older kernels, opens one path component at a time.
-final class Descent {
-    private final boolean isKernelWalking;
-
-    private Descent(boolean isKernelWalking) {
-        this.isKernelWalking = isKernelWalking;
-    }
+record Descent(boolean isKernelWalking) {
 
     /// Probes whether the kernel supports openat2(2), and chooses the way to open paths accordingly.
     static Descent on(Scratch scratch, int root) {

@@ -3,7 +3,9 @@ package dev.lockstep.disk.folder;
 import dev.lockstep.disk.linux.NativeCalls;
 import dev.lockstep.disk.linux.Scratch;
 import dev.lockstep.disk.linux.ScratchPool;
+import dev.lockstep.disk.linux.SystemCall;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /// A reference-counted file descriptor. Closing is deferred until no thread uses the descriptor. Otherwise the
 /// kernel could assign the same number to another file while a thread still uses that number. Thread-safe.
@@ -19,6 +21,27 @@ final class Descriptor {
         this.number = number;
         this.what = what;
         this.scratches = scratches;
+    }
+
+    interface Use<T extends @Nullable Object, E extends Exception> {
+        T on(Scratch scratch, int number) throws E;
+    }
+
+    /// Runs an action with a scratch buffer, and keeps the descriptor open until the action has finished.
+    <T extends @Nullable Object, E extends Exception> T use(Use<T, E> action) throws E {
+        acquire();
+        Scratch scratch = scratches.take();
+        try {
+            return action.on(scratch, number);
+        } finally {
+            scratches.give(scratch);
+            release();
+        }
+    }
+
+    /// Makes a system call whose first argument is the descriptor, and returns its result or a negated errno.
+    long call(SystemCall call, long second, long third, long fourth) {
+        return use((scratch, _) -> NativeCalls.call(scratch, call, number, second, third, fourth));
     }
 
     /// Returns the descriptor number and keeps it open. Each call must be followed by exactly one [#release].

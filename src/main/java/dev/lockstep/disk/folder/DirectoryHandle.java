@@ -6,7 +6,6 @@ import dev.lockstep.disk.folder.metadata.DirectoryItem;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.linux.NativeCalls;
 import dev.lockstep.disk.linux.Scratch;
-import dev.lockstep.disk.linux.ScratchPool;
 import dev.lockstep.disk.linux.SystemCall;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -19,13 +18,11 @@ public final class DirectoryHandle implements AutoCloseable {
     private static final int NAME_OFFSET = 19;
 
     private final RelativePath path;
-    private final ScratchPool scratches;
     private final Descriptor descriptor;
     private final DiskNumbers numbers;
 
-    DirectoryHandle(RelativePath path, ScratchPool scratches, Descriptor descriptor, DiskNumbers numbers) {
+    DirectoryHandle(RelativePath path, Descriptor descriptor, DiskNumbers numbers) {
         this.path = path;
-        this.scratches = scratches;
         this.descriptor = descriptor;
         this.numbers = numbers;
     }
@@ -47,17 +44,12 @@ public final class DirectoryHandle implements AutoCloseable {
     ///
     /// @return false at the end of the directory
     public boolean readNext(List<DirectoryItem> items) throws FolderException {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
+        return descriptor.use((scratch, number) -> {
             long bytes = NativeCalls.call(
                     scratch, SystemCall.GETDENTS64, number, scratch.io().address(), Scratch.IO_BYTES, 0);
             decode(scratch.io(), NativeFolderRoot.require(bytes, "list", path), items);
             return bytes > 0;
-        } finally {
-            scratches.give(scratch);
-            descriptor.release();
-        }
+        });
     }
 
     /// Like [#list], but passes each entry to a callback, together with its stat data if that can be read.
@@ -67,20 +59,16 @@ public final class DirectoryHandle implements AutoCloseable {
         }
     }
 
-    private void look(List<DirectoryItem> items, FolderRoot.Look look) throws FolderException {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
+    private void look(List<DirectoryItem> items, FolderRoot.Look look) {
+        descriptor.use((scratch, number) -> {
             for (DirectoryItem item : items) {
                 boolean isRead = item.isNameable()
                         && item.kind() != Kind.DIRECTORY
                         && Statx.read(scratch, number, scratch.put(item.name())) >= 0;
                 look.at(item, isRead ? numbers.stamp(scratch.struct()) : null);
             }
-        } finally {
-            scratches.give(scratch);
-            descriptor.release();
-        }
+            return true;
+        });
     }
 
     /// Decodes the records of getdents64(2). Each record has the inode (8 bytes), the offset (8), the record
@@ -106,23 +94,12 @@ public final class DirectoryHandle implements AutoCloseable {
 
     /// Makes the names in the directory durable.
     public void fsync() throws FolderException {
-        sync(SystemCall.FSYNC, "sync directory");
+        NativeFolderRoot.require(descriptor.call(SystemCall.FSYNC, 0, 0, 0), "sync directory", path);
     }
 
     /// Makes all writes to the directory's file system durable.
     void syncfs() throws FolderException {
-        sync(SystemCall.SYNCFS, "sync file system of");
-    }
-
-    private void sync(SystemCall call, String operation) throws FolderException {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
-            NativeFolderRoot.require(NativeCalls.call(scratch, call, number), operation, path);
-        } finally {
-            scratches.give(scratch);
-            descriptor.release();
-        }
+        NativeFolderRoot.require(descriptor.call(SystemCall.SYNCFS, 0, 0, 0), "sync file system of", path);
     }
 
     RelativePath path() {

@@ -2,6 +2,7 @@ package dev.lockstep.disk.folder;
 
 import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
+import java.util.List;
 
 /// Thrown if the kernel or the disk refuses a file operation.
 public final class FolderException extends IOException {
@@ -29,6 +30,13 @@ public final class FolderException extends IOException {
 
     public Errno errno() {
         return errno;
+    }
+
+    /// Throws this exception again, unless it has one of the reasons that the caller handles.
+    public void rethrowUnless(Errno... handled) throws FolderException {
+        if (!List.of(handled).contains(errno)) {
+            throw this;
+        }
     }
 
     /// Returns the reason without the operation and the path, for output that already shows the path.

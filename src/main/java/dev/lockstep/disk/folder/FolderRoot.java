@@ -221,9 +221,7 @@ public interface FolderRoot extends AutoCloseable {
         try {
             unlink(path);
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.NOT_FOUND) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.NOT_FOUND);
         }
     }
 

@@ -121,27 +121,14 @@ public final class Inotify implements AutoCloseable {
     }
 
     private int addWatch(Bytes path, Object shown, int mask) throws FolderException {
-        int number = events.acquire();
-        Scratch scratch = scratches.take();
-        try {
-            long watch = NativeCalls.call(scratch, SystemCall.INOTIFY_ADD_WATCH, number, scratch.put(path), mask, 0);
-            return (int) NativeFolderRoot.require(watch, "watch", shown);
-        } finally {
-            scratches.give(scratch);
-            events.release();
-        }
+        long watch = events.use((scratch, number) ->
+                NativeCalls.call(scratch, SystemCall.INOTIFY_ADD_WATCH, number, scratch.put(path), mask, 0));
+        return (int) NativeFolderRoot.require(watch, "watch", shown);
     }
 
     public void removeWatch(int watch) {
-        int number = events.acquire();
-        Scratch scratch = scratches.take();
-        try {
-            // Errors are ignored, because the kernel may have removed the watch when its directory was deleted.
-            long _ = NativeCalls.call(scratch, SystemCall.INOTIFY_RM_WATCH, number, watch);
-        } finally {
-            scratches.give(scratch);
-            events.release();
-        }
+        // Errors are ignored, because the kernel may have removed the watch when its directory was deleted.
+        long _ = events.call(SystemCall.INOTIFY_RM_WATCH, watch, 0, 0);
     }
 
     /// Waits for events.
@@ -179,17 +166,12 @@ public final class Inotify implements AutoCloseable {
 
     /// Whether the kernel's event queue is empty.
     public boolean isEmpty() {
-        int number = events.acquire();
-        Scratch scratch = scratches.take();
-        try {
+        return events.use((scratch, number) -> {
             MemorySegment struct = scratch.struct().fill((byte) 0);
             struct.set(ValueLayout.JAVA_INT, 0, number);
             struct.set(ValueLayout.JAVA_SHORT, 4, POLL_IN);
             return NativeCalls.call(scratch, SystemCall.PPOLL, struct.address(), 1, struct.address() + 24, 0) == 0;
-        } finally {
-            scratches.give(scratch);
-            events.release();
-        }
+        });
     }
 
     /// @param numbers the descriptors to poll; the kernel ignores a descriptor of -1
@@ -233,16 +215,11 @@ public final class Inotify implements AutoCloseable {
 
     /// Makes a waiting [#read] return.
     public void wake() {
-        int number = wake.acquire();
-        Scratch scratch = scratches.take();
-        try {
+        long _ = wake.use((scratch, number) -> {
             scratch.struct().set(ValueLayout.JAVA_LONG, 0, 1L);
-            long _ = NativeCalls.call(
+            return NativeCalls.call(
                     scratch, SystemCall.WRITE, number, scratch.struct().address(), Long.BYTES, 0);
-        } finally {
-            scratches.give(scratch);
-            wake.release();
-        }
+        });
     }
 
     @Override

@@ -18,7 +18,6 @@ import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// An open regular file on Linux.
@@ -88,7 +87,7 @@ final class NativeFileHandle implements FileHandle {
 
     @Override
     public Stamp stamp() throws FolderException {
-        return stamp(numbers::stamp);
+        return Statx.of(descriptor, numbers::stamp);
     }
 
     @Override
@@ -98,32 +97,17 @@ final class NativeFileHandle implements FileHandle {
 
     /// Returns the stat data with the kernel's device number instead of Lockstep's stable disk number.
     Stamp deviceStamp() throws FolderException {
-        return stamp(Statx::stamp);
-    }
-
-    private Stamp stamp(Function<MemorySegment, Stamp> reading) throws FolderException {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
-            NativeFolderRoot.require(Statx.readOpen(scratch, number), "stat", path);
-            return reading.apply(scratch.struct());
-        } finally {
-            give(scratch);
-        }
+        return Statx.of(descriptor, Statx::stamp);
     }
 
     @Override
     public Stamp stampWithLists() throws FolderException {
         Stamp stamp = stamp();
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
+        return descriptor.use((scratch, number) -> {
             AclAttributes.Call get =
                     (name, value, size) -> NativeCalls.call(scratch, SystemCall.FGETXATTR, number, name, value, size);
             return stamp.having(AclAttributes.read(scratch, Kind.FILE, get, path));
-        } finally {
-            give(scratch);
-        }
+        });
     }
 
     @Override
@@ -152,7 +136,8 @@ final class NativeFileHandle implements FileHandle {
 
     @Override
     public void forgetCached() throws FolderException {
-        NativeFolderRoot.require(call(SystemCall.FADVISE64, 0, 0, DO_NOT_NEED), "drop cached pages of", path);
+        NativeFolderRoot.require(
+                descriptor.call(SystemCall.FADVISE64, 0, 0, DO_NOT_NEED), "drop cached pages of", path);
     }
 
     @Override
@@ -184,7 +169,9 @@ final class NativeFileHandle implements FileHandle {
 
     @Override
     public long copyTo(FileHandle other, long bytes) throws FolderException {
-        NativeFileHandle target = nativeHandle(other);
+        if (!(other instanceof NativeFileHandle target)) {
+            throw new IllegalArgumentException("the target is not a native file handle: " + other);
+        }
         long end = Math.min(bytes, stamp().sizeBytes());
         long at = seek(SEEK_DATA, 0, end);
         while (at < end) {
@@ -216,7 +203,7 @@ final class NativeFileHandle implements FileHandle {
 
     /// Returns the offset of the next data or the next hole at or after `offset`, or `end` if there is none.
     private long seek(int what, long offset, long end) throws FolderException {
-        long found = call(SystemCall.LSEEK, offset, what, 0);
+        long found = descriptor.call(SystemCall.LSEEK, offset, what, 0);
         if (found == -NO_MORE_DATA) {
             return end;
         }
@@ -256,13 +243,6 @@ final class NativeFileHandle implements FileHandle {
         }
     }
 
-    private static NativeFileHandle nativeHandle(FileHandle handle) {
-        if (handle instanceof NativeFileHandle isNative) {
-            return isNative;
-        }
-        throw new IllegalArgumentException("the target is not a native file handle: " + handle);
-    }
-
     private static long copyInKernel(Scratch scratch, int from, int to, long offset, long bytes) {
         MemorySegment offsets = scratch.struct();
         offsets.set(ValueLayout.JAVA_LONG, 0, offset);
@@ -296,67 +276,47 @@ final class NativeFileHandle implements FileHandle {
 
     @Override
     public boolean chown(int owner, int group) throws FolderException {
-        return NativeFolderRoot.isAllowed(call(SystemCall.FCHOWN, owner, group, 0), "set owner of", path);
+        return NativeFolderRoot.isAllowed(descriptor.call(SystemCall.FCHOWN, owner, group, 0), "set owner of", path);
     }
 
     @Override
     public void setMode(int mode) throws FolderException {
-        if ((mode & ~0777) != 0) {
-            throw new IllegalArgumentException("invalid permission bits: 0" + Integer.toOctalString(mode));
-        }
+        NativeFolderRoot.requirePermissionBits(mode);
         act("set mode of", SystemCall.FCHMOD, mode);
     }
 
     @Override
     public boolean setLists(int mode, String lists) throws FolderException {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
+        return descriptor.use((scratch, number) -> {
             AclAttributes.Call set = (name, value, size) ->
                     NativeCalls.call(scratch, SystemCall.FSETXATTR, number, name, value, size, 0, 0);
             return AclAttributes.write(scratch, Kind.FILE, mode, lists, set, path);
-        } finally {
-            give(scratch);
-        }
+        });
     }
 
     @Override
     public boolean setExtended(Bytes name, @Nullable Bytes value) {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
+        return descriptor.use((scratch, number) -> {
             LocalAttributes.Call call =
                     (set, key, bytes, size) -> NativeCalls.call(scratch, set, number, key, bytes, size, 0, 0);
             return LocalAttributes.write(scratch, name, value, SystemCall.FSETXATTR, SystemCall.FREMOVEXATTR, call);
-        } finally {
-            give(scratch);
-        }
+        });
     }
 
     @Override
     public @Nullable LocalAttributes localAttributes() {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
+        return descriptor.<@Nullable LocalAttributes, RuntimeException>use((scratch, number) -> {
             LocalAttributes.Call call =
                     (get, name, value, size) -> NativeCalls.call(scratch, get, number, name, value, size);
             return LocalAttributes.read(scratch, SystemCall.FLISTXATTR, SystemCall.FGETXATTR, call);
-        } finally {
-            give(scratch);
-        }
+        });
     }
 
     @Override
     public void setMtime(long mtimeNanos) throws FolderException {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
-            long times = Statx.putMtime(scratch, mtimeNanos);
-            NativeFolderRoot.require(
-                    NativeCalls.call(scratch, SystemCall.UTIMENSAT, number, 0, times, 0), "set mtime of", path);
-        } finally {
-            give(scratch);
-        }
+        long done = descriptor.use((scratch, number) ->
+                NativeCalls.call(scratch, SystemCall.UTIMENSAT, number, 0, Statx.putMtime(scratch, mtimeNanos), 0));
+        NativeFolderRoot.require(done, "set mtime of", path);
     }
 
     @Override
@@ -373,7 +333,7 @@ final class NativeFileHandle implements FileHandle {
     public boolean hasOpenWriters() throws FolderException {
         boolean hasWriters = !tryToHoldOffWriters();
         if (isLeased) {
-            NativeFolderRoot.require(call(SystemCall.FCNTL, SET_LEASE, LEASE_NONE, 0), LEASING, path);
+            NativeFolderRoot.require(descriptor.call(SystemCall.FCNTL, SET_LEASE, LEASE_NONE, 0), LEASING, path);
             isLeased = false;
         }
         return hasWriters;
@@ -385,9 +345,7 @@ final class NativeFileHandle implements FileHandle {
             isLeased = lease();
             return isLeased;
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.PERMISSION && refused.errno() != Errno.UNSUPPORTED) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.PERMISSION, Errno.UNSUPPORTED);
             return switch (ProcWriters.of(deviceStamp())) {
                 case SOME -> false;
                 case NONE -> true;
@@ -412,19 +370,19 @@ final class NativeFileHandle implements FileHandle {
     }
 
     private void writeOut(long offset, long bytes, int how) throws FolderException {
-        NativeFolderRoot.require(call(SystemCall.SYNC_FILE_RANGE, offset, bytes, how), "write out", path);
+        NativeFolderRoot.require(descriptor.call(SystemCall.SYNC_FILE_RANGE, offset, bytes, how), "write out", path);
     }
 
     private boolean lease() throws FolderException {
         if (isWriting) {
             throw new IllegalStateException("cannot take a lease on a handle that is open for writing: " + path);
         }
-        return isGranted(call(SystemCall.FCNTL, SET_LEASE, LEASE_READ, 0), LEASING);
+        return isGranted(descriptor.call(SystemCall.FCNTL, SET_LEASE, LEASE_READ, 0), LEASING);
     }
 
     @Override
     public boolean tryToHoldOffAll() throws FolderException {
-        long result = call(SystemCall.FCNTL, SET_LEASE, LEASE_WRITE, 0);
+        long result = descriptor.call(SystemCall.FCNTL, SET_LEASE, LEASE_WRITE, 0);
         boolean isRefused =
                 result < 0 && Set.of(Errno.PERMISSION, Errno.UNSUPPORTED).contains(Errno.of((int) -result));
         return isRefused || isGranted(result, LEASING);
@@ -435,7 +393,7 @@ final class NativeFileHandle implements FileHandle {
         try (Arena arena = Arena.ofConfined()) {
             // The fields of struct flock are the type, the start, the length and the process.
             MemorySegment lock = arena.allocateFrom(ValueLayout.JAVA_LONG, isExclusive ? 1 : 0, offset, bytes, 0);
-            return isGranted(call(SystemCall.FCNTL, SET_LOCK, lock.address(), 0), "lock");
+            return isGranted(descriptor.call(SystemCall.FCNTL, SET_LOCK, lock.address(), 0), "lock");
         }
     }
 
@@ -452,22 +410,12 @@ final class NativeFileHandle implements FileHandle {
     @Override
     public boolean isAwaited() throws FolderException {
         return isLeased
-                && NativeFolderRoot.require(call(SystemCall.FCNTL, GET_LEASE, 0, 0), LEASING, path) != LEASE_READ;
+                && NativeFolderRoot.require(descriptor.call(SystemCall.FCNTL, GET_LEASE, 0, 0), LEASING, path)
+                        != LEASE_READ;
     }
 
     private void act(String operation, SystemCall call, long argument) throws FolderException {
-        NativeFolderRoot.require(call(call, argument, 0, 0), operation, path);
-    }
-
-    /// Makes a system call whose first argument is the descriptor, and returns its result or a negated errno.
-    private long call(SystemCall call, long second, long third, long fourth) {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
-            return NativeCalls.call(scratch, call, number, second, third, fourth);
-        } finally {
-            give(scratch);
-        }
+        NativeFolderRoot.require(descriptor.call(call, argument, 0, 0), operation, path);
     }
 
     private void give(Scratch scratch) {

@@ -27,8 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A folder on Linux. Every operation uses openat2(2) to resolve the parent of its path from the open descriptor,
@@ -99,27 +99,19 @@ public final class NativeFolderRoot implements FolderRoot {
         try (NativeFolderRoot now = open(location)) {
             return now.deviceStamp().isSameInode(deviceStamp());
         } catch (FolderException gone) {
-            if (gone.errno() == Errno.NOT_FOUND || gone.errno() == Errno.NOT_DIRECTORY) {
-                return false;
-            }
-            throw gone;
+            gone.rethrowUnless(Errno.NOT_FOUND, Errno.NOT_DIRECTORY);
+            return false;
         }
     }
 
     long uniqueMount() throws FolderException {
-        return within(scratch -> {
-            require(Statx.readOpen(scratch, descriptor.held()), "stat", location);
-            return Statx.uniqueMount(scratch.struct());
-        });
+        return Statx.of(descriptor, Statx::uniqueMount);
     }
 
     /// Returns the stat data of the root, with the kernel's device number instead of Lockstep's stable disk
     /// number.
     private Stamp deviceStamp() throws FolderException {
-        return within(scratch -> {
-            require(Statx.readOpen(scratch, descriptor.held()), "stat", location);
-            return Statx.stamp(scratch.struct());
-        });
+        return Statx.of(descriptor, Statx::stamp);
     }
 
     @Override
@@ -129,30 +121,33 @@ public final class NativeFolderRoot implements FolderRoot {
 
     @Override
     public @Nullable Bytes marker() throws FolderException {
-        return this.<@Nullable Bytes>within(scratch -> OwnAttribute.MARKER.read(scratch, descriptor.held(), location));
+        return descriptor.<@Nullable Bytes, FolderException>use(
+                (scratch, root) -> OwnAttribute.MARKER.read(scratch, root, location));
     }
 
     @Override
     public void setMarker(Bytes text) throws FolderException {
-        within(scratch -> OwnAttribute.MARKER.write(scratch, descriptor.held(), text, location));
+        descriptor.use((scratch, root) -> OwnAttribute.MARKER.write(scratch, root, text, location));
         fsyncDirectory(RelativePath.ROOT);
     }
 
     @Override
     public @Nullable Bytes ageNote(RelativePath directory) throws FolderException {
         if (directory.isRoot()) {
-            return this.<@Nullable Bytes>within(scratch -> OwnAttribute.AGE.read(scratch, descriptor.held(), location));
+            return descriptor.<@Nullable Bytes, FolderException>use(
+                    (scratch, root) -> OwnAttribute.AGE.read(scratch, root, location));
         }
         try (DirectoryHandle top = openDirectory(directory)) {
-            return this.<@Nullable Bytes>within(
-                    scratch -> OwnAttribute.AGE.read(scratch, top.descriptor().held(), location));
+            return descriptor.<@Nullable Bytes, FolderException>use((scratch, _) ->
+                    OwnAttribute.AGE.read(scratch, top.descriptor().held(), location));
         }
     }
 
     @Override
     public void setAgeNote(RelativePath directory, Bytes text) throws FolderException {
         try (DirectoryHandle top = openDirectory(directory)) {
-            within(scratch -> OwnAttribute.AGE.write(scratch, top.descriptor().held(), text, location));
+            descriptor.use((scratch, _) ->
+                    OwnAttribute.AGE.write(scratch, top.descriptor().held(), text, location));
         }
     }
 
@@ -170,9 +165,9 @@ public final class NativeFolderRoot implements FolderRoot {
 
     @Override
     public @Nullable Stamp stat(RelativePath path) throws FolderException {
-        return this.<@Nullable Stamp>within(scratch -> {
+        return descriptor.<@Nullable Stamp, FolderException>use((scratch, root) -> {
             int result = path.isRoot()
-                    ? Statx.readOpen(scratch, descriptor.held())
+                    ? Statx.readOpen(scratch, root)
                     : (int) atParent(scratch, path, parent -> Statx.read(scratch, parent, scratch.put(path.name())));
             if (result >= 0) {
                 if (numbers.isNew(scratch.struct())) {
@@ -190,20 +185,14 @@ public final class NativeFolderRoot implements FolderRoot {
     /// Returns the id of the file system that contains a directory. Returns 0 if the file system just reports its
     /// device number as the id.
     private long fileSystemId(RelativePath path) throws FolderException {
-        return within(scratch -> {
-            int place = open(scratch, path, OpenFlags.PLACE, 0);
-            require(place, "open", path);
-            try {
-                MemorySegment statfs = scratch.struct();
-                require(
-                        NativeCalls.call(scratch, SystemCall.FSTATFS, place, statfs.address()),
-                        "identify file system of",
-                        path);
-                long type = statfs.get(ValueLayout.JAVA_LONG, 0);
-                return type == XFS || type == F2FS ? 0 : statfs.get(ValueLayout.JAVA_LONG, 56);
-            } finally {
-                NativeCalls.close(scratch, place);
-            }
+        return opened("open", path, (scratch, place) -> {
+            MemorySegment statfs = scratch.struct();
+            require(
+                    NativeCalls.call(scratch, SystemCall.FSTATFS, place, statfs.address()),
+                    "identify file system of",
+                    path);
+            long type = statfs.get(ValueLayout.JAVA_LONG, 0);
+            return type == XFS || type == F2FS ? 0 : statfs.get(ValueLayout.JAVA_LONG, 56);
         });
     }
 
@@ -213,33 +202,29 @@ public final class NativeFolderRoot implements FolderRoot {
         if (stamp == null || (stamp.kind() != Kind.FILE && stamp.kind() != Kind.DIRECTORY)) {
             return stamp;
         }
-        return within(scratch -> {
-            AclAttributes.Call get = (name, value, size) -> atParent(
-                    scratch,
-                    path,
-                    parent -> NativeCalls.call(
-                            scratch, SystemCall.LGETXATTR, scratch.putBelow(parent, path.name()), name, value, size));
+        return descriptor.use((scratch, _) -> {
+            AclAttributes.Call get =
+                    (name, value, size) -> attributeCall(scratch, path).on(SystemCall.LGETXATTR, name, value, size);
             return stamp.having(AclAttributes.read(scratch, stamp.kind(), get, path));
         });
     }
 
     @Override
     public @Nullable LocalAttributes localAttributes(RelativePath path) throws FolderException {
-        return within(scratch -> {
-                    LocalAttributes.Call call = (get, name, value, size) -> atParent(
-                            scratch,
-                            path,
-                            parent -> NativeCalls.call(
-                                    scratch, get, scratch.putBelow(parent, path.name()), name, value, size));
-                    return Optional.ofNullable(
-                            LocalAttributes.read(scratch, SystemCall.LLISTXATTR, SystemCall.LGETXATTR, call));
-                })
-                .orElse(null);
+        return descriptor.<@Nullable LocalAttributes, FolderException>use((scratch, _) -> LocalAttributes.read(
+                scratch, SystemCall.LLISTXATTR, SystemCall.LGETXATTR, attributeCall(scratch, path)));
+    }
+
+    private LocalAttributes.Call attributeCall(Scratch scratch, RelativePath path) {
+        return (get, name, value, size) -> atParent(
+                scratch,
+                path,
+                parent -> NativeCalls.call(scratch, get, scratch.putBelow(parent, path.name()), name, value, size));
     }
 
     @Override
     public LocalAttributes inheritedAttributes(RelativePath path) throws FolderException {
-        return within(scratch -> {
+        return descriptor.use((scratch, _) -> {
             LocalAttributes.Call call = (get, name, value, size) -> atParent(
                     scratch,
                     path,
@@ -283,16 +268,16 @@ public final class NativeFolderRoot implements FolderRoot {
 
     /// Opens a directory for listing, watching and syncing.
     public DirectoryHandle openDirectory(RelativePath directory) throws FolderException {
-        return within(scratch -> {
+        return descriptor.use((scratch, _) -> {
             int number = open(scratch, directory, OpenFlags.READ_DIRECTORY, 0);
             require(number, "open directory", directory);
-            return new DirectoryHandle(directory, scratches, new Descriptor(number, directory, scratches), numbers);
+            return new DirectoryHandle(directory, new Descriptor(number, directory, scratches), numbers);
         });
     }
 
     @Override
     public Bytes readlink(RelativePath path) throws FolderException {
-        return within(scratch -> {
+        return descriptor.use((scratch, _) -> {
             MemorySegment target = scratch.io();
             long size = atParent(
                     scratch,
@@ -311,10 +296,10 @@ public final class NativeFolderRoot implements FolderRoot {
 
     @Override
     public FreeSpace freeSpace() throws FolderException {
-        return within(scratch -> {
+        return descriptor.use((scratch, root) -> {
             MemorySegment statfs = scratch.struct();
             require(
-                    NativeCalls.call(scratch, SystemCall.FSTATFS, descriptor.held(), statfs.address()),
+                    NativeCalls.call(scratch, SystemCall.FSTATFS, root, statfs.address()),
                     "read free space of",
                     RelativePath.ROOT);
             long blockBytes = statfs.get(ValueLayout.JAVA_LONG, 72);
@@ -339,17 +324,18 @@ public final class NativeFolderRoot implements FolderRoot {
     }
 
     private FileHandle openDirectly(RelativePath path, int access) throws FolderException {
-        return within(scratch -> {
+        return descriptor.use((scratch, _) -> {
             int flags = access | OpenFlags.NO_FOLLOW | OpenFlags.NO_TERMINAL;
             long number = atParent(
                     scratch, path, parent -> NativeFileHandle.open(scratch, parent, scratch.put(path.name()), flags));
-            return new NativeFileHandle(
-                    path,
-                    scratches,
-                    new Descriptor((int) require(number, "open", path), path, scratches),
-                    numbers,
-                    access != 0);
+            return handle(path, number, access);
         });
+    }
+
+    /// @param opened a descriptor, or a negated errno
+    private NativeFileHandle handle(RelativePath path, long opened, int access) throws FolderException {
+        Descriptor file = new Descriptor((int) require(opened, "open", path), path, scratches);
+        return new NativeFileHandle(path, scratches, file, numbers, access != 0);
     }
 
     @Override
@@ -363,18 +349,9 @@ public final class NativeFolderRoot implements FolderRoot {
     }
 
     private NativeFileHandle openRegular(RelativePath path, int access) throws FolderException {
-        return within(scratch -> {
-            int place = open(scratch, path, OpenFlags.PLACE, 0);
-            require(place, "open", path);
-            try {
-                requireRegular(scratch, place, path);
-                int number = NativeFileHandle.reopen(scratch, place, access);
-                require(number, "open", path);
-                return new NativeFileHandle(
-                        path, scratches, new Descriptor(number, path, scratches), numbers, access != 0);
-            } finally {
-                NativeCalls.close(scratch, place);
-            }
+        return opened("open", path, (scratch, place) -> {
+            requireRegular(scratch, place, path);
+            return handle(path, NativeFileHandle.reopen(scratch, place, access), access);
         });
     }
 
@@ -397,7 +374,7 @@ public final class NativeFolderRoot implements FolderRoot {
                 | OpenFlags.EXCLUSIVE
                 | OpenFlags.NO_FOLLOW
                 | OpenFlags.CLOSE_ON_EXEC;
-        return within(scratch -> {
+        return descriptor.use((scratch, _) -> {
             int number = open(scratch, path, flags, 0600);
             require(number, "create", path);
             Descriptor file = new Descriptor(number, path, scratches);
@@ -415,11 +392,7 @@ public final class NativeFolderRoot implements FolderRoot {
     @Override
     public void mkdir(RelativePath path, int mode) throws FolderException {
         requirePermissionBits(mode);
-        act(
-                "make directory",
-                path,
-                (scratch, parent) -> NativeCalls.call(
-                        scratch, SystemCall.MKDIRAT, parent, scratch.put(path.name()), mode & 0700, 0));
+        act("make directory", SystemCall.MKDIRAT, path, mode & 0700);
         if (mode != (mode & 0700)) {
             chmod(path, mode);
         }
@@ -428,20 +401,12 @@ public final class NativeFolderRoot implements FolderRoot {
     @Override
     public void rmdir(RelativePath path) throws FolderException {
         renamed(path);
-        act(
-                "remove directory",
-                path,
-                (scratch, parent) -> NativeCalls.call(
-                        scratch, SystemCall.UNLINKAT, parent, scratch.put(path.name()), REMOVE_DIRECTORY, 0));
+        act("remove directory", SystemCall.UNLINKAT, path, REMOVE_DIRECTORY);
     }
 
     @Override
     public void unlink(RelativePath path) throws FolderException {
-        act(
-                "remove",
-                path,
-                (scratch, parent) ->
-                        NativeCalls.call(scratch, SystemCall.UNLINKAT, parent, scratch.put(path.name()), 0, 0));
+        act("remove", SystemCall.UNLINKAT, path, 0);
     }
 
     @Override
@@ -481,7 +446,7 @@ public final class NativeFolderRoot implements FolderRoot {
 
     @Override
     public void announce(RelativePath path) throws FolderException {
-        boolean _ = within(scratch -> {
+        boolean _ = descriptor.use((scratch, _) -> {
             int place = open(scratch, path, OpenFlags.PLACE, 0);
             boolean isFile = place >= 0
                     && Statx.readOpen(scratch, place) >= 0
@@ -549,10 +514,7 @@ public final class NativeFolderRoot implements FolderRoot {
 
     @Override
     public void chmod(RelativePath path, int mode) throws FolderException {
-        atPlace("set mode of", path, null, (scratch, place, stamp) -> {
-            PathPermissions.chmod(scratch, place, stamp, mode, path);
-            return true;
-        });
+        new PathPermissions(this, path, null).setMode(mode);
     }
 
     interface AtName<T> {
@@ -565,16 +527,23 @@ public final class NativeFolderRoot implements FolderRoot {
     /// @param expected the inode that the path must lead to, or null to accept any inode
     <T> T atPlace(String operation, RelativePath path, @Nullable Stamp expected, AtName<T> action)
             throws FolderException {
-        return within(scratch -> {
+        return opened(operation, path, (scratch, place) -> {
+            require(Statx.readOpen(scratch, place), "stat", path);
+            Stamp stamp = numbers.stamp(scratch.struct());
+            if (expected != null && !stamp.isSameInode(expected)) {
+                throw FolderException.of(Errno.NOT_FOUND, operation, path);
+            }
+            return action.on(scratch, place, stamp);
+        });
+    }
+
+    private <T> T opened(String operation, RelativePath path, Descriptor.Use<T, FolderException> action)
+            throws FolderException {
+        return descriptor.use((scratch, _) -> {
             int place = open(scratch, path, OpenFlags.PLACE, 0);
             require(place, operation, path);
             try {
-                require(Statx.readOpen(scratch, place), "stat", path);
-                Stamp stamp = numbers.stamp(scratch.struct());
-                if (expected != null && !stamp.isSameInode(expected)) {
-                    throw FolderException.of(Errno.NOT_FOUND, operation, path);
-                }
-                return action.on(scratch, place, stamp);
+                return action.on(scratch, place);
             } finally {
                 NativeCalls.close(scratch, place);
             }
@@ -612,8 +581,7 @@ public final class NativeFolderRoot implements FolderRoot {
 
     @Override
     public void syncfs() throws FolderException {
-        within(scratch -> require(
-                NativeCalls.call(scratch, SystemCall.SYNCFS, descriptor.held()), "sync file system of", location));
+        require(descriptor.call(SystemCall.SYNCFS, 0, 0, 0), "sync file system of", location);
         disks.sync(this::openDirectory);
     }
 
@@ -636,33 +604,20 @@ public final class NativeFolderRoot implements FolderRoot {
 
     // --- calls ---
 
-    private interface Call<T extends @Nullable Object> {
-        T on(Scratch scratch) throws FolderException;
-    }
-
     private interface Act {
         long on(Scratch scratch, int parent);
     }
 
-    private interface AtParent {
-        long on(int parent);
-    }
-
-    /// Runs a call with a scratch buffer, and keeps the root open until the call has finished.
-    private <T extends @Nullable Object> T within(Call<T> call) throws FolderException {
-        descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
-            return call.on(scratch);
-        } finally {
-            scratches.give(scratch);
-            descriptor.release();
-        }
+    private void act(String operation, SystemCall call, RelativePath path, int flags) throws FolderException {
+        act(
+                operation,
+                path,
+                (scratch, parent) -> NativeCalls.call(scratch, call, parent, scratch.put(path.name()), flags, 0));
     }
 
     private void act(String operation, RelativePath path, Act act) throws FolderException {
         ReadOnlyDirectories.pass(
-                () -> within(scratch ->
+                () -> descriptor.use((scratch, _) ->
                         require(atParent(scratch, path, parent -> act.on(scratch, parent)), operation, path)),
                 () -> List.of(Directory.above(this, path)));
     }
@@ -670,7 +625,7 @@ public final class NativeFolderRoot implements FolderRoot {
     private void actOnTwo(
             String operation, SystemCall call, RelativePath source, NativeFolderRoot to, RelativePath target, int flags)
             throws FolderException {
-        within(outer -> to.within(inner -> {
+        descriptor.use((outer, _) -> to.descriptor.use((inner, _) -> {
             long result = atParent(
                     outer,
                     source,
@@ -693,21 +648,20 @@ public final class NativeFolderRoot implements FolderRoot {
     /// Opens the parent directory of `path`, and runs `action` with its descriptor.
     ///
     /// @return the result of `action`, or the negated errno if the parent cannot be opened
-    private long atParent(Scratch scratch, RelativePath path, AtParent action) {
+    private long atParent(Scratch scratch, RelativePath path, IntToLongFunction action) {
         requireNamed(path);
         if (path.depth() == 1) {
-            return action.on(descriptor.held());
+            return action.applyAsLong(descriptor.held());
         }
         OpenDirectories open = kept.get(Thread.currentThread());
         if (open != null) {
-            return open.act(
-                    path.parent(), directory -> open(scratch, directory, OpenFlags.PLACE_DIRECTORY, 0), action::on);
+            return open.act(path.parent(), directory -> open(scratch, directory, OpenFlags.PLACE_DIRECTORY, 0), action);
         }
         int parent = open(scratch, path.parent(), OpenFlags.PLACE_DIRECTORY, 0);
         if (parent < 0) {
             return parent;
         }
-        long result = action.on(parent);
+        long result = action.applyAsLong(parent);
         NativeCalls.close(scratch, parent);
         return result;
     }

@@ -7,6 +7,7 @@ import dev.lockstep.disk.linux.ScratchPool;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.IntToLongFunction;
 import java.util.function.ToIntFunction;
 
 /// A cache of the directories that one thread keeps open between its calls, so that their paths are not resolved
@@ -25,13 +26,9 @@ final class OpenDirectories {
         this.scratches = scratches;
     }
 
-    interface Action {
-        long in(int directory);
-    }
-
     /// @param opener opens the directory, and returns a descriptor or a negated errno
     /// @return the result of `action`, or the negated errno if the directory cannot be opened
-    long act(RelativePath directory, ToIntFunction<RelativePath> opener, Action action) {
+    long act(RelativePath directory, ToIntFunction<RelativePath> opener, IntToLongFunction action) {
         boolean isOld = !descriptors.isEmpty() && System.nanoTime() - firstNanos > KEPT_NANOS_MAX;
         if (users == 0 && (isOld || descriptors.size() >= KEPT_MAX)) {
             close();
@@ -47,7 +44,7 @@ final class OpenDirectories {
         }
         users++;
         try {
-            return action.in(descriptor);
+            return action.applyAsLong(descriptor);
         } finally {
             users--;
         }

@@ -27,13 +27,8 @@ enum OwnAttribute {
     @Nullable
     Bytes read(Scratch scratch, int directory, Path location) throws FolderException {
         MemorySegment text = scratch.io();
-        long size = NativeCalls.call(
-                scratch,
-                SystemCall.FGETXATTR,
-                directory,
-                scratch.put(Bytes.utf8(attribute)),
-                text.address(),
-                Scratch.IO_BYTES);
+        long name = scratch.put(Bytes.utf8(attribute));
+        long size = NativeCalls.call(scratch, SystemCall.FGETXATTR, directory, name, text.address(), Scratch.IO_BYTES);
         Errno errno = size < 0 ? Errno.of((int) -size) : null;
         if (errno == Errno.NO_ATTRIBUTE || errno == Errno.UNSUPPORTED) {
             return null;

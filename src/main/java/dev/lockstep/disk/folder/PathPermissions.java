@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements [EntryPermissions] for an entry that is identified by its path in a [NativeFolderRoot].
 ///
-/// @param expected the stat data of the only inode that may be changed
-record PathPermissions(NativeFolderRoot root, RelativePath path, Stamp expected) implements EntryPermissions {
+/// @param expected the stat data of the only inode that may be changed, or null to accept any inode
+record PathPermissions(
+        NativeFolderRoot root, RelativePath path, @Nullable Stamp expected) implements EntryPermissions {
     private static final int WORKING_DIRECTORY = -100;
 
     @Override
@@ -70,7 +71,8 @@ record PathPermissions(NativeFolderRoot root, RelativePath path, Stamp expected)
     }
 
     /// @param place an `O_PATH` descriptor of the entry
-    static void chmod(Scratch scratch, int place, Stamp stamp, int mode, RelativePath path) throws FolderException {
+    private static void chmod(Scratch scratch, int place, Stamp stamp, int mode, RelativePath path)
+            throws FolderException {
         NativeFolderRoot.requirePermissionBits(mode);
         if (stamp.kind() == Kind.SYMLINK) {
             throw FolderException.of(Errno.LOOP, "set mode of", path);

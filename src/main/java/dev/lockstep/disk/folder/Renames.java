@@ -34,9 +34,7 @@ public final class Renames {
             joining(hidden, to, RenameMode.NO_REPLACE);
             return true;
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.UNSUPPORTED) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.UNSUPPORTED);
             if (kind(hidden) == Kind.DIRECTORY) {
                 overNothing(hidden, to);
             } else {
@@ -52,9 +50,7 @@ public final class Renames {
         try {
             hidden.root().link(hidden.path(), to.root(), to.path());
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.PERMISSION && refused.errno() != Errno.UNSUPPORTED) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.PERMISSION, Errno.UNSUPPORTED);
             // The file system does not support hard links (exFAT, for example). This fallback has a race: if a
             // program creates the target between the existence check and the rename, that program's file is
             // overwritten.
@@ -80,9 +76,7 @@ public final class Renames {
         try {
             from.root().rename(from.path(), to.root(), to.path(), RenameMode.NO_REPLACE);
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.UNSUPPORTED) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.UNSUPPORTED);
             if (!from.isInFolder()) {
                 toFree(from, to);
             } else if (!to.isInFolder() || kind(from) == Kind.DIRECTORY) {
@@ -114,9 +108,7 @@ public final class Renames {
             // With this order of arguments, the last inotify event for the name is MOVED_TO and not MOVED_FROM.
             exchange(shown, hidden);
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.UNSUPPORTED) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.UNSUPPORTED);
             shown.root().rename(shown.path(), between.root(), between.path(), RenameMode.REPLACE);
             try {
                 toFree(hidden, shown);

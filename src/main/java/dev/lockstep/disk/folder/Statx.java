@@ -7,6 +7,7 @@ import dev.lockstep.disk.linux.Scratch;
 import dev.lockstep.disk.linux.SystemCall;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.function.Function;
 
 /// Reads `struct statx` (statx(2)), which has the same layout on all architectures.
 final class Statx {
@@ -30,29 +31,26 @@ final class Statx {
 
     /// Reads the stat data of `path` into [Scratch#struct()].
     static int read(Scratch scratch, int directory, long path) {
-        return (int) NativeCalls.call(
-                scratch,
-                SystemCall.STATX,
-                directory,
-                path,
-                NO_FOLLOW,
-                ASKED,
-                scratch.struct().address(),
-                0);
+        return read(scratch, directory, path, NO_FOLLOW);
     }
 
     /// Reads the stat data of an open descriptor into [Scratch#struct()]. This also overwrites the path buffer of
     /// `scratch`.
     static int readOpen(Scratch scratch, int descriptor) {
-        return (int) NativeCalls.call(
-                scratch,
-                SystemCall.STATX,
-                descriptor,
-                scratch.putNothing(),
-                EMPTY_PATH | NO_FOLLOW,
-                ASKED,
-                scratch.struct().address(),
-                0);
+        return read(scratch, descriptor, scratch.putNothing(), EMPTY_PATH | NO_FOLLOW);
+    }
+
+    private static int read(Scratch scratch, int directory, long path, int flags) {
+        long struct = scratch.struct().address();
+        return (int) NativeCalls.call(scratch, SystemCall.STATX, directory, path, flags, ASKED, struct, 0);
+    }
+
+    /// Reads the stat data of an open file or directory, and converts it.
+    static <T> T of(Descriptor open, Function<MemorySegment, T> conversion) throws FolderException {
+        return open.use((scratch, number) -> {
+            NativeFolderRoot.require(readOpen(scratch, number), "stat", open);
+            return conversion.apply(scratch.struct());
+        });
     }
 
     /// The id of the entry's mount; 0 on kernels before 5.8.

@@ -10,14 +10,8 @@ import java.util.Map;
 
 /// Records the outdated conflict copies that this node is deleting, so that the deletions can be repeated after a
 /// crash. Thread-safe.
-public final class ConflictNotes {
+public record ConflictNotes(IndexStore store) {
     private static final byte COPY = 'k';
-
-    private final IndexStore store;
-
-    ConflictNotes(IndexStore store) {
-        this.store = store;
-    }
 
     public Map<EntryId, ConflictCause> all() {
         Map<EntryId, ConflictCause> causes = new LinkedHashMap<>();
@@ -36,17 +30,10 @@ public final class ConflictNotes {
                 .putLong(cause.file().value())
                 .putLong(cause.base().logIndex())
                 .putInt(cause.base().position());
-        store.write(List.of(new IndexStore.Write(key(copy), value.array())));
+        store.write(List.of(new IndexStore.Write(FolderIndex.key(COPY, copy.value()), value.array())));
     }
 
     public void remove(EntryId copy) {
-        store.write(List.of(new IndexStore.Write(key(copy), null)));
-    }
-
-    private static byte[] key(EntryId copy) {
-        return ByteBuffer.allocate(1 + Long.BYTES)
-                .put(COPY)
-                .putLong(copy.value())
-                .array();
+        store.write(List.of(new IndexStore.Write(FolderIndex.key(COPY, copy.value()), null)));
     }
 }

@@ -306,9 +306,8 @@ public final class FolderIndex implements AutoCloseable {
     /// Returns the record for a name, like [#at(DiskName)]. This method reads the database directly, so it does
     /// not see buffered writes. Does not fill the caches.
     public @Nullable IndexRecord storedAt(DiskName diskName) {
-        byte[] inode = store.get(diskNameKey(diskName));
-        byte[] value = inode == null ? null : store.get(key(BY_INODE, inode(inode, 0)));
-        return value == null ? null : RecordBytes.decode(value);
+        Inode inode = readInode(diskNameKey(diskName));
+        return inode == null ? null : readRecord(inode);
     }
 
     /// A cursor over all records.
@@ -329,12 +328,8 @@ public final class FolderIndex implements AutoCloseable {
 
     /// Whether the index has a record for any child of the directory.
     public boolean holdsAny(Inode directory) {
-        boolean[] holdsAny = {false};
-        scan(key(BY_DISK_NAME, directory), (_, _) -> {
-            holdsAny[0] = true;
-            return false;
-        });
-        return holdsAny[0];
+        write();
+        return store.hasAny(key(BY_DISK_NAME, directory));
     }
 
     /// Returns the records of a file, one for each of its hard links.
@@ -648,7 +643,7 @@ public final class FolderIndex implements AutoCloseable {
 
     // --- keys ---
 
-    private static byte[] key(byte space, long... parts) {
+    static byte[] key(byte space, long... parts) {
         ByteBuffer out = ByteBuffer.allocate(1 + parts.length * Long.BYTES).put(space);
         for (long part : parts) {
             out.putLong(part);

@@ -35,6 +35,15 @@ public interface IndexStore extends AutoCloseable {
     /// Like [#scan(byte\[\], BiPredicate)], but starts at the key `first`, which must begin with `prefix`.
     void scan(byte[] prefix, byte[] first, BiPredicate<byte[], byte[]> visitor);
 
+    default boolean hasAny(byte[] prefix) {
+        boolean[] isFound = {false};
+        scan(prefix, (_, _) -> {
+            isFound[0] = true;
+            return false;
+        });
+        return isFound[0];
+    }
+
     /// Removes all records whose key begins with `prefix`.
     default void clear(byte[] prefix) {
         List<Write> removals = new ArrayList<>();

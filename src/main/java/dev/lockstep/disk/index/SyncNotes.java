@@ -10,15 +10,9 @@ import java.util.Set;
 
 /// Bookkeeping data that is saved in the folder index at each periodic sync of the file system. Unlike a change
 /// to a file's index record, a change to this data does not make another sync necessary. Thread-safe.
-public final class SyncNotes {
+public record SyncNotes(IndexStore store) {
     private static final byte GENERATION = 'g';
     private static final byte[] WAITING = {'u'};
-
-    private final IndexStore store;
-
-    SyncNotes(IndexStore store) {
-        this.store = store;
-    }
 
     /// Returns the minimum value that a disk's generation counter must have. The node stores this growing counter
     /// on the disk, so a lower value means that the disk was restored to an older state. Returns 0 if the disk
@@ -27,7 +21,7 @@ public final class SyncNotes {
     /// @param device the number of the disk, see [dev.lockstep.disk.folder.metadata.Stamp#device]
     /// @return empty if no periodic sync has been recorded for that disk yet
     public OptionalLong generation(long device) {
-        byte[] value = store.get(key(device));
+        byte[] value = store.get(FolderIndex.key(GENERATION, device));
         return value == null
                 ? OptionalLong.empty()
                 : OptionalLong.of(ByteBuffer.wrap(value).getLong());
@@ -35,7 +29,8 @@ public final class SyncNotes {
 
     public void setGeneration(long device, long generation) {
         store.write(List.of(new IndexStore.Write(
-                key(device), ByteBuffer.allocate(Long.BYTES).putLong(generation).array())));
+                FolderIndex.key(GENERATION, device),
+                ByteBuffer.allocate(Long.BYTES).putLong(generation).array())));
     }
 
     /// Durably saves the minimum generation counter for each of several disks. See [#generation].
@@ -44,13 +39,6 @@ public final class SyncNotes {
             byDevice.forEach(this::setGeneration);
             store.sync();
         }
-    }
-
-    private static byte[] key(long device) {
-        return ByteBuffer.allocate(1 + Long.BYTES)
-                .put(GENERATION)
-                .putLong(device)
-                .array();
     }
 
     /// Returns the checksums of the local changes that were still uncommitted at the last periodic sync of the

@@ -1,9 +1,7 @@
 package dev.lockstep.disk.index;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToIntBiFunction;
 import java.util.function.ToIntFunction;
@@ -23,12 +21,7 @@ public final class Workspace {
     /// Creates the workspace, and removes the temporary records that earlier runs have left in the store.
     Workspace(IndexStore store) {
         this.store = store;
-        AtomicBoolean isAnyLeft = new AtomicBoolean();
-        store.scan(new byte[] {PREFIX}, (_, _) -> {
-            isAnyLeft.set(true);
-            return false;
-        });
-        if (isAnyLeft.get()) {
+        if (store.hasAny(new byte[] {PREFIX})) {
             store.clear(new byte[] {PREFIX});
         }
     }
@@ -83,9 +76,6 @@ public final class Workspace {
     }
 
     private byte[] nextRange() {
-        return ByteBuffer.allocate(1 + Long.BYTES)
-                .put(PREFIX)
-                .putLong(ranges.incrementAndGet())
-                .array();
+        return FolderIndex.key(PREFIX, ranges.incrementAndGet());
     }
 }

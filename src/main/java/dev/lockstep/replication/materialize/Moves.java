@@ -165,10 +165,8 @@ record Moves(
         } catch (FolderException refused) {
             index.put(one);
             index.put(two);
-            if (refused.errno() == Errno.OTHER_DEVICE || refused.errno() == Errno.UNSUPPORTED) {
-                return setAside(other, other.diskName().directory(), target);
-            }
-            throw refused;
+            refused.rethrowUnless(Errno.OTHER_DEVICE, Errno.UNSUPPORTED);
+            return setAside(other, other.diskName().directory(), target);
         }
         FailPoint.PLACING_MOVED.pass();
         // After an exchange, the last inotify event for the target name is MOVED_FROM, so other programs that

@@ -86,9 +86,7 @@ final class ReadLease implements AutoCloseable {
             }
             return isLeased;
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.PERMISSION && refused.errno() != Errno.UNSUPPORTED) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.PERMISSION, Errno.UNSUPPORTED);
             return true;
         }
     }

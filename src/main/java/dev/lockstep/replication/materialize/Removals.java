@@ -123,10 +123,7 @@ final class Removals {
         try {
             at.root().rmdir(at.path());
         } catch (FolderException refused) {
-            boolean isNotEmpty = refused.errno() == Errno.NOT_EMPTY || refused.errno() == Errno.EXISTS;
-            if (!isNotEmpty) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.NOT_EMPTY, Errno.EXISTS);
             if (!ignored.ofDeleted().test(at.path())) {
                 return Locations.holdsUnsupportedOnly(at)
                         ? new StepResult.Refused(at.path(), "the directory contains files that cannot be replicated")

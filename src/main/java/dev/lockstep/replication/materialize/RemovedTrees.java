@@ -257,9 +257,7 @@ public final class RemovedTrees {
             }
         } catch (FolderException refused) {
             // An entry is missing if the previous run has removed it, or if a program has moved it away.
-            if (refused.errno() != Errno.NOT_FOUND) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.NOT_FOUND);
         }
         observation.removeRecord(record.inode());
         return new StepResult.Done();

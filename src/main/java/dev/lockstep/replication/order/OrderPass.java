@@ -64,17 +64,11 @@ public final class OrderPass<K> {
     /// Two or more changes in an ordered directory that have to proceed together.
     public static final class Batch {
         private final RelativePath directory;
-        private final int size;
         private final List<Obstacle> obstacles;
 
-        private Batch(RelativePath directory, int size, List<Obstacle> obstacles) {
+        private Batch(RelativePath directory, List<Obstacle> obstacles) {
             this.directory = directory;
-            this.size = size;
             this.obstacles = obstacles;
-        }
-
-        public int size() {
-            return size;
         }
     }
 
@@ -197,7 +191,7 @@ public final class OrderPass<K> {
                                         one.isSlow() || turn.change.pace() == PendingChange.Pace.SLOW)))
                         .filter(obstacle -> holdsItsBatch.test(obstacle.reason()))
                         .collect(Collectors.toCollection(ArrayList::new));
-                Batch batch = new Batch(directory, together.size(), obstacles);
+                Batch batch = new Batch(directory, obstacles);
                 together.forEach(turn -> turn.batch = batch);
             }
         }

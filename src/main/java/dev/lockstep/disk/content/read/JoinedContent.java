@@ -1,13 +1,11 @@
 package dev.lockstep.disk.content.read;
 
-import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.disk.folder.FileHandle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /// The content of a file that is stored in two parts: an earlier revision (`base`), and the bytes that were
 /// appended to that revision (`added`).
@@ -37,20 +35,6 @@ public record JoinedContent(OpenContent base, OpenContent added) implements Open
         MessageDigest digester = Digest.digester();
         read(0, sizeBytes(), digester::update);
         return Digest.finish(digester);
-    }
-
-    /// Returns this object if its bytes match the digest of the content. Otherwise closes both parts and returns
-    /// null.
-    public @Nullable JoinedContent verified(Content.File content) throws IOException {
-        boolean isRight = false;
-        try {
-            isRight = digest().equals(content.digest());
-            return isRight ? this : null;
-        } finally {
-            if (!isRight) {
-                close();
-            }
-        }
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.lockstep.disk.folder.FileHandle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import org.jspecify.annotations.Nullable;
 
 /// A file content that is open for reading. Not thread-safe.
 public interface OpenContent extends AutoCloseable {
@@ -65,6 +66,19 @@ public interface OpenContent extends AutoCloseable {
     ///
     /// @throws IOException if the file no longer holds this content
     Digest digest() throws IOException;
+
+    /// Returns this object if its bytes match the digest. Otherwise closes it and returns null.
+    default @Nullable OpenContent verified(Digest expected) throws IOException {
+        boolean isRight = false;
+        try {
+            isRight = digest().equals(expected);
+            return isRight ? this : null;
+        } finally {
+            if (!isRight) {
+                close();
+            }
+        }
+    }
 
     /// Returns whether `file` could be an incomplete copy of this content, as a power loss leaves it (a torn
     /// write). Such a file is not longer than the content, and each of its bytes is either correct or zero.

@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 public sealed class WriteRefused extends IOException permits InsufficientSpace {
     private static final long serialVersionUID = 1;
 
-    /// Creates the exception.
-    ///
     /// @param reason a phrase that completes the sentence "the node has ...", such as "no space left"
     public WriteRefused(String reason) {
         super(reason);

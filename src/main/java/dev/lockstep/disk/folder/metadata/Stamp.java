@@ -98,28 +98,28 @@ public record Stamp(
     }
 
     public Stamp withDirectoryBits(int bits) {
-        return with((mode & ~Attributes.DIRECTORY_BITS) | bits, owner, group, lists);
+        return with((mode & ~Attributes.DIRECTORY_BITS) | bits, owner, group, lists, extended);
     }
 
     /// Returns a copy with a different owner and group.
     public Stamp ownedBy(int newOwner, int newGroup) {
-        return with(mode, newOwner, newGroup, lists);
+        return with(mode, newOwner, newGroup, lists, extended);
     }
 
     /// Returns a copy with different permission bits and access control lists.
     public Stamp allowing(int permissions, @Nullable String newLists) {
         int kept = kind == Kind.DIRECTORY ? mode & ~Attributes.MODE_MASK : 0;
-        return with(kept | permissions, owner, group, newLists);
+        return with(kept | permissions, owner, group, newLists, extended);
     }
 
     /// Returns a copy with the mode, the access control lists and the extended attributes of `other`.
     public Stamp allowing(Stamp other) {
-        return with(other.mode, owner, group, other.lists).with(other.extended);
+        return with(other.mode, owner, group, other.lists, other.extended);
     }
 
     /// Returns a copy with the given access control lists, which were read separately.
     public Stamp having(@Nullable String readLists) {
-        return with(mode, owner, group, readLists);
+        return with(mode, owner, group, readLists, extended);
     }
 
     /// Returns a copy with the access control lists and the extended attributes of `other`.
@@ -129,25 +129,11 @@ public record Stamp(
 
     /// Returns a copy with the given extended attributes, which were read separately.
     public Stamp with(@Nullable SeenAttributes seen) {
-        return seen == null && extended == null
-                ? this
-                : new Stamp(
-                        kind,
-                        device,
-                        inode,
-                        birthNanos,
-                        sizeBytes,
-                        mtimeNanos,
-                        ctimeNanos,
-                        mode,
-                        links,
-                        owner,
-                        group,
-                        lists,
-                        seen);
+        return seen == null && extended == null ? this : with(mode, owner, group, lists, seen);
     }
 
-    private Stamp with(int newMode, int newOwner, int newGroup, @Nullable String newLists) {
+    private Stamp with(
+            int newMode, int newOwner, int newGroup, @Nullable String newLists, @Nullable SeenAttributes seen) {
         return new Stamp(
                 kind,
                 device,
@@ -161,7 +147,7 @@ public record Stamp(
                 newOwner,
                 newGroup,
                 newLists,
-                extended);
+                seen);
     }
 
     /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1 compiler.

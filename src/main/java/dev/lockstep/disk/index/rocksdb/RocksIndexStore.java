@@ -236,11 +236,24 @@ public final class RocksIndexStore implements IndexStore {
 
     /// Makes all records durable.
     public void flush() throws IOException {
+        run("flush", () -> {
+            try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
+                db.flush(waiting);
+            }
+        });
+    }
+
+    private interface Action {
+        void run() throws RocksDBException, IOException;
+    }
+
+    private void run(String operation, Action action) throws IOException {
         enter();
-        try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
-            db.flush(waiting);
+        try {
+            action.run();
         } catch (RocksDBException failure) {
-            throw new IOException("folder index " + directory + ": flush: " + failure.getMessage(), failure);
+            throw new IOException(
+                    "folder index " + directory + ": " + operation + ": " + failure.getMessage(), failure);
         } finally {
             leave();
         }
@@ -273,26 +286,12 @@ public final class RocksIndexStore implements IndexStore {
 
     @Override
     public void sync() throws IOException {
-        enter();
-        try {
-            db.syncWal();
-        } catch (RocksDBException failure) {
-            throw new IOException("folder index " + directory + ": sync: " + failure.getMessage(), failure);
-        } finally {
-            leave();
-        }
+        run("sync", db::syncWal);
     }
 
     @Override
     public void purge() throws IOException {
-        enter();
-        try {
-            FullCompaction.run(db, directory);
-        } catch (RocksDBException failure) {
-            throw new IOException("folder index " + directory + ": compact: " + failure.getMessage(), failure);
-        } finally {
-            leave();
-        }
+        run("compact", () -> FullCompaction.run(db, directory));
     }
 
     @Override

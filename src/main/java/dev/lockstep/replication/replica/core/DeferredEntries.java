@@ -36,15 +36,13 @@ import org.jspecify.annotations.Nullable;
 /// a pass. `BacklogWindow` decides when the cursor moves. Only the control loop uses this class.
 
 public final class DeferredEntries {
-    private static final Codec<Revision> REVISION = new Codec<>(
-            (out, revision) -> out.putLong(revision.logIndex()).putInt(revision.position()),
-            in -> new Revision(in.getLong(), in.getInt()));
     private static final Codec<Position> POSITION = new Codec<>(
             (out, at) -> {
-                REVISION.writer().accept(out, at.revision());
+                Codec.REVISION.writer().accept(out, at.revision());
                 Codec.ENTRY.writer().accept(out, at.id());
             },
-            in -> new Position(REVISION.reader().apply(in), Codec.ENTRY.reader().apply(in)));
+            in -> new Position(
+                    Codec.REVISION.reader().apply(in), Codec.ENTRY.reader().apply(in)));
     private static final Codec<InDirectory> IN_DIRECTORY = new Codec<>(
             (out, at) -> {
                 Codec.putSigned(out, at.directory());
@@ -174,7 +172,7 @@ public final class DeferredEntries {
 
     DeferredEntries(Workspace workspace, int memoryMax) {
         this.inOrder = workspace.map(POSITION, DEFERRED, memoryMax);
-        this.revisions = workspace.map(Codec.ENTRY, REVISION, memoryMax);
+        this.revisions = workspace.map(Codec.ENTRY, Codec.REVISION, memoryMax);
         this.ordered = workspace.set(IN_DIRECTORY, memoryMax);
     }
 

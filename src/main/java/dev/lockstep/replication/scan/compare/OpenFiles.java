@@ -99,9 +99,7 @@ public final class OpenFiles {
                 written.remove(path);
             }
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.PERMISSION && refused.errno() != Errno.UNSUPPORTED) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.PERMISSION, Errno.UNSUPPORTED);
         }
         // If the kernel refuses the lease, rely on the events.
         return written.contains(path);
