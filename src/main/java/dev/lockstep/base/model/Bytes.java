@@ -38,6 +38,11 @@ public final class Bytes implements Comparable<Bytes> {
         return wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /// Encodes a number as eight bytes, most significant first.
+    public static Bytes ofLong(long number) {
+        return wrap(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
+    }
+
     public int size() {
         return array.length;
     }
@@ -66,6 +71,12 @@ public final class Bytes implements Comparable<Bytes> {
 
     public Bytes slice(int from, int to) {
         return wrap(Arrays.copyOfRange(array, from, to));
+    }
+
+    public Bytes concat(Bytes end) {
+        byte[] both = Arrays.copyOf(array, size() + end.size());
+        System.arraycopy(end.array, 0, both, size(), end.size());
+        return wrap(both);
     }
 
     public String toUtf8() {

@@ -4,7 +4,6 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
 /// Converts file names to printable text. Invalid UTF-8 bytes, control characters and the backslash are written
@@ -30,10 +29,7 @@ public final class Escaped {
     private static String decoded(Bytes bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes.unsafeArray());
         StringBuilder out = new StringBuilder(bytes.size());
-        CharsetDecoder decoder = StandardCharsets.UTF_8
-                .newDecoder()
-                .onMalformedInput(CodingErrorAction.REPORT)
-                .onUnmappableCharacter(CodingErrorAction.REPORT);
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         while (in.hasRemaining()) {
             CharBuffer text = CharBuffer.allocate(in.remaining());
             var result = decoder.reset().decode(in, text, true);

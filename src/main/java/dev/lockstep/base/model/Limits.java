@@ -1,14 +1,12 @@
 package dev.lockstep.base.model;
 
-import java.util.List;
-
 /// The size limits for replicating a change from one node to the others. The limits apply to items that contain
 /// each other. A name is part of a path, and a path is part of a change. A proposal contains changes and the data
 /// of small files. A proposal is encoded as a command, which becomes a Raft log entry. Log entries are sent in
 /// network messages.
 ///
 /// The largest possible item must always fit into the enclosing item. Otherwise some changes could never be
-/// committed. [#TABLE] lists these pairs of limits, and a test checks each pair.
+/// committed. `LimitsTest` lists these pairs of limits and checks each pair.
 public final class Limits {
     /// The maximum length of a path that programs can pass to a system call. Longer paths are replicated too, but
     /// a proposal can then hold fewer changes.
@@ -48,36 +46,6 @@ public final class Limits {
     public static final int CALL_BYTES_MAX = 4 << 20;
     /// The maximum size of a network message. A message carries either Raft log entries or a call between nodes.
     public static final int MESSAGE_BYTES_MAX = 8 << 20;
-
-    private static final int KIBIBYTE = 1 << 10;
-
-    /// Two nested size limits. An item of the inner size must fit within the outer size.
-    ///
-    /// @param inner describes the item that has to fit into `outer`
-    /// @param spareBytes the bytes of `outer` that are reserved for overhead
-    record Pair(String inner, long innerBytes, String outer, long outerBytes, int spareBytes) {}
-
-    static final List<Pair> TABLE = List.of(
-            new Pair("a name", Name.BYTES_MAX, "a path", PATH_BYTES_MAX, 0),
-            new Pair("a small file", INLINE_BYTES_MAX, "the file data in a proposal", PROPOSAL_CONTENT_BYTES_MAX, 0),
-            new Pair(
-                    "the file data in a proposal plus the file names of 64 changes",
-                    PROPOSAL_CONTENT_BYTES_MAX + (long) Proposal.GROUP_MAX * PATH_BYTES_MAX,
-                    "a command",
-                    COMMAND_BYTES_MAX,
-                    Proposal.GROUP_MAX * KIBIBYTE),
-            new Pair(
-                    "the file names in one change",
-                    (long) CHANGE_NAMES_MAX * Name.BYTES_MAX,
-                    "a command",
-                    COMMAND_BYTES_MAX,
-                    CHANGE_NAMES_MAX * 20),
-            new Pair("a command", COMMAND_BYTES_MAX, "a Raft log entry", LOG_ENTRY_BYTES_MAX, KIBIBYTE),
-            new Pair("a command", COMMAND_BYTES_MAX, "a call to the leader", CALL_BYTES_MAX, KIBIBYTE),
-            new Pair("a Raft log entry", LOG_ENTRY_BYTES_MAX, "the Raft log buffer", LOG_BUFFER_BYTES_MAX, 8),
-            new Pair("a Raft log entry", LOG_ENTRY_BYTES_MAX, "the Raft log queue", LOG_QUEUE_BYTES_MAX, 0),
-            new Pair("a Raft log entry", LOG_ENTRY_BYTES_MAX, "a message", MESSAGE_BYTES_MAX, 1 << 20),
-            new Pair("a call", CALL_BYTES_MAX, "a message", MESSAGE_BYTES_MAX, KIBIBYTE));
 
     /// The maximum number of files that a mirror requests at once. Their ids fit into a URL of 8 KiB.
     public static final int BATCH_FILES_MAX = 400;

@@ -7,7 +7,6 @@ import dev.lockstep.base.model.StoreId;
 import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +27,7 @@ final class Admissions {
         if (oldest.count >= INVITATIONS_MAX && oldest.key != null) {
             batch.delete(oldest.key);
         }
-        byte[] until =
-                ByteBuffer.allocate(Long.BYTES).putLong(invite.untilMillis()).array();
-        return batch.put(Keys.invitation(invite.secret()), Bytes.wrap(until));
+        return batch.put(Keys.invitation(invite.secret()), Bytes.ofLong(invite.untilMillis()));
     }
 
     private static final class Oldest {

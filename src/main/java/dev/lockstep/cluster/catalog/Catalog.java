@@ -38,7 +38,6 @@ import dev.lockstep.cluster.catalog.records.VoterRemoval;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 import dev.lockstep.disk.index.Workspace;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -413,59 +412,39 @@ public final class Catalog implements AutoCloseable {
                 yield Decided.nothing(Result.UNREADABLE);
             }
             case Command.Propose(Proposal proposal) -> propose(logIndex, proposal, Receipt.checksum(bytes));
-            case Command.PermitReplacement(NodeId node, StoreId old) -> {
-                OrderedStore.Batch batch = new OrderedStore.Batch().put(Keys.lostStore(node, old), Bytes.EMPTY);
-                commit(batch, summary.at(logIndex));
-                yield Decided.nothing(Result.APPLIED);
-            }
-            case Command.Invite invite -> {
-                commit(Admissions.invite(store.records(), invite), summary.at(logIndex));
-                yield Decided.nothing(Result.APPLIED);
-            }
+            case Command.PermitReplacement(NodeId node, StoreId old) ->
+                put(logIndex, Keys.lostStore(node, old), Bytes.EMPTY);
+            case Command.Invite invite -> write(logIndex, Admissions.invite(store.records(), invite));
             case Command.UseOwnerNumbers() -> {
                 // Set the flag before the applied index advances, so that a thread that waits for that index sees
                 // the flag.
                 hasOwnerNumbers = true;
-                commit(new OrderedStore.Batch().put(Keys.OWNER_NUMBERS, Bytes.EMPTY), summary.at(logIndex));
-                yield Decided.nothing(Result.APPLIED);
+                yield put(logIndex, Keys.OWNER_NUMBERS, Bytes.EMPTY);
             }
             case Command.ReplicateAttributes(AttributeSelection selection) -> {
                 AttributeSelection wider = selection.includes(extendedAttributes) ? selection : extendedAttributes;
                 extendedAttributes = wider;
-                Bytes number = Bytes.wrap(new byte[] {(byte) wider.number()});
-                commit(new OrderedStore.Batch().put(Keys.EXTENDED_ATTRIBUTES, number), summary.at(logIndex));
-                yield Decided.nothing(Result.APPLIED);
+                yield put(logIndex, Keys.EXTENDED_ATTRIBUTES, Bytes.wrap(new byte[] {(byte) wider.number()}));
             }
-            case Command.SwapLock swap -> {
-                commit(new LockTable(store.records()).apply(swap, logIndex), summary.at(logIndex));
-                yield Decided.nothing(Result.APPLIED);
-            }
-            case Command.SetCredential change -> {
-                commit(new CredentialTable(store.records()).apply(change), summary.at(logIndex));
-                yield Decided.nothing(Result.APPLIED);
-            }
-            case Command.NoteRecovery(long id) -> {
-                Bytes number =
-                        Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(id).array());
-                commit(new OrderedStore.Batch().put(Keys.RECOVERY, number), summary.at(logIndex));
-                yield Decided.nothing(Result.APPLIED);
-            }
-            case Command.StepRemoval step -> {
-                commit(VoterRemoval.apply(store.records(), step, logIndex), summary.at(logIndex));
-                yield Decided.nothing(Result.APPLIED);
-            }
-            case Command.ChangeHistory(HistoryCommand history) -> {
-                changeHistory(logIndex, history);
-                yield Decided.nothing(Result.APPLIED);
-            }
-            case Command.Admit admit -> {
-                commit(Admissions.admit(store.records(), admit), summary.at(logIndex));
-                yield Decided.nothing(Result.APPLIED);
-            }
+            case Command.SwapLock swap -> write(logIndex, new LockTable(store.records()).apply(swap, logIndex));
+            case Command.SetCredential change -> write(logIndex, new CredentialTable(store.records()).apply(change));
+            case Command.NoteRecovery(long id) -> put(logIndex, Keys.RECOVERY, Bytes.ofLong(id));
+            case Command.StepRemoval step -> write(logIndex, VoterRemoval.apply(store.records(), step, logIndex));
+            case Command.ChangeHistory(HistoryCommand history) -> changeHistory(logIndex, history);
+            case Command.Admit admit -> write(logIndex, Admissions.admit(store.records(), admit));
         };
     }
 
-    private void changeHistory(long logIndex, HistoryCommand command) {
+    private Decided put(long logIndex, Bytes key, Bytes value) {
+        return write(logIndex, new OrderedStore.Batch().put(key, value));
+    }
+
+    private Decided write(long logIndex, OrderedStore.Batch batch) {
+        commit(batch, summary.at(logIndex));
+        return Decided.nothing(Result.APPLIED);
+    }
+
+    private Decided changeHistory(long logIndex, HistoryCommand command) {
         OrderedStore.Batch batch = new OrderedStore.Batch();
         ErasureRules erasure = new ErasureRules(store.records(), batch, logIndex);
         Summary after = summary.at(logIndex);
@@ -477,6 +456,7 @@ public final class Catalog implements AutoCloseable {
             case HistoryCommand.ConfirmErasure confirmation -> erasure.confirm(confirmation);
         }
         commit(batch, after);
+        return Decided.nothing(Result.APPLIED);
     }
 
     private Decided propose(long logIndex, Proposal proposal, long checksum) {
@@ -542,13 +522,12 @@ public final class Catalog implements AutoCloseable {
     private void commit(OrderedStore.Batch batch, Summary after) {
         batch.put(Keys.SUMMARY, after.encode());
         bounds.thinned().writeTo(batch);
-        Lock writing = lock.writeLock();
-        writing.lock();
+        lock.writeLock().lock();
         try {
             store.commit(batch);
             summary = after;
         } finally {
-            writing.unlock();
+            lock.writeLock().unlock();
         }
     }
 
@@ -576,12 +555,11 @@ public final class Catalog implements AutoCloseable {
     /// Runs a function on a consistent view of the catalog. Any thread may call this. Commits wait until the
     /// function returns, so it must be fast and must not block. Use [#walk] for slow reads.
     public <T extends @Nullable Object> T read(Function<View, T> reader) {
-        Lock reading = lock.readLock();
-        reading.lock();
+        lock.readLock().lock();
         try {
             return reader.apply(new StoreView(store.records(), summary));
         } finally {
-            reading.unlock();
+            lock.readLock().unlock();
         }
     }
 
@@ -590,13 +568,12 @@ public final class Catalog implements AutoCloseable {
     public <T extends @Nullable Object> T walk(Function<View, T> reader) {
         Summary now;
         OrderedStore.Pin pin;
-        Lock reading = lock.readLock();
-        reading.lock();
+        lock.readLock().lock();
         try {
             now = summary;
             pin = store.pin();
         } finally {
-            reading.unlock();
+            lock.readLock().unlock();
         }
         try (pin) {
             return reader.apply(new StoreView(new CachedEntries(pin), now));
@@ -616,19 +593,7 @@ public final class Catalog implements AutoCloseable {
     }
 
     /// The catalog at one log index, unaffected by later commits.
-    public static final class Pinned implements AutoCloseable {
-        private final long appliedIndex;
-        private final OrderedStore.Pin pin;
-
-        private Pinned(long appliedIndex, OrderedStore.Pin pin) {
-            this.appliedIndex = appliedIndex;
-            this.pin = pin;
-        }
-
-        public long appliedIndex() {
-            return appliedIndex;
-        }
-
+    public record Pinned(long appliedIndex, OrderedStore.Pin pin) implements AutoCloseable {
         /// Writes the state to a snapshot file for [#install]. The caller has to fsync the file. Any thread
         /// may call this.
         public void writeTo(Path file) throws IOException {
@@ -664,8 +629,7 @@ public final class Catalog implements AutoCloseable {
     }
 
     private void switchTo(Runnable replacement, Summary installed) {
-        Lock writing = lock.writeLock();
-        writing.lock();
+        lock.writeLock().lock();
         try {
             replacement.run();
             readOptions();
@@ -673,7 +637,7 @@ public final class Catalog implements AutoCloseable {
             bounds = new HistoryBounds(limits, store.records());
             journal = new Journal(bounds);
         } finally {
-            writing.unlock();
+            lock.writeLock().unlock();
         }
     }
 
@@ -691,12 +655,11 @@ public final class Catalog implements AutoCloseable {
     @Override
     public void close() {
         installing.lock();
-        Lock writing = lock.writeLock();
-        writing.lock();
+        lock.writeLock().lock();
         try {
             store.close();
         } finally {
-            writing.unlock();
+            lock.writeLock().unlock();
             installing.unlock();
         }
     }

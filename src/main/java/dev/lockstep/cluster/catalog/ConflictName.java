@@ -23,9 +23,7 @@ record ConflictName(Name wanted, NodeId node, Digest fingerprint) {
         byte[] end =
                 (ConflictMark.of(node, fingerprint, attempt) + parts.extension()).getBytes(StandardCharsets.ISO_8859_1);
         byte[] kept = cut(start, Name.BYTES_MAX - end.length);
-        byte[] all = Arrays.copyOf(kept, kept.length + end.length);
-        System.arraycopy(end, 0, all, kept.length, end.length);
-        return new Name(Bytes.wrap(all));
+        return new Name(Bytes.wrap(kept).concat(Bytes.wrap(end)));
     }
 
     private byte[] cut(byte[] stem, int bytesMax) {

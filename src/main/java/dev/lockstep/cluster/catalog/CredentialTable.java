@@ -7,20 +7,13 @@ import dev.lockstep.cluster.catalog.records.ClusterCredential;
 import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The API credentials in the catalog. The key is the digest of the secret, so authentication takes one lookup.
-public final class CredentialTable {
-    private final OrderedStore.Records records;
-
-    CredentialTable(OrderedStore.Records records) {
-        this.records = records;
-    }
-
+public record CredentialTable(OrderedStore.Records records) {
     public Optional<ClusterCredential> withSecret(Digest secret) {
         return Optional.ofNullable(records.get(key(secret))).map(ClusterCredential::decode);
     }
@@ -28,10 +21,9 @@ public final class CredentialTable {
     /// Returns all credentials by name.
     public SortedMap<String, ClusterCredential> all() {
         SortedMap<String, ClusterCredential> all = new TreeMap<>();
-        records.scan(Keys.first(Keys.CREDENTIAL), Keys.after(Keys.CREDENTIAL), (_, stored) -> {
+        records.forEach(Keys.first(Keys.CREDENTIAL), Keys.after(Keys.CREDENTIAL), (_, stored) -> {
             ClusterCredential credential = ClusterCredential.decode(stored);
             all.put(credential.name(), credential);
-            return true;
         });
         return all;
     }
@@ -55,9 +47,6 @@ public final class CredentialTable {
     }
 
     private static Bytes key(Digest secret) {
-        return Bytes.wrap(ByteBuffer.allocate(1 + secret.bytes().size())
-                .put(Keys.CREDENTIAL)
-                .put(secret.bytes().unsafeArray())
-                .array());
+        return Keys.first(Keys.CREDENTIAL).concat(secret.bytes());
     }
 }

@@ -107,9 +107,7 @@ record HistoryReader(OrderedStore.Records records) {
                 (key, _) -> keys.size() < limit && (key.equals(from) || keys.add(key)));
         List<HistoryRecord> lines = new ArrayList<>();
         for (Bytes each : keys) {
-            EntryId entry = Keys.historyEntry(each);
-            Revision revision = Keys.historyRevision(each);
-            Bytes key = Keys.history(entry, revision);
+            Bytes key = Keys.history(Keys.historyEntry(each), Keys.historyRevision(each));
             Bytes stored = records.get(key);
             if (stored == null) {
                 throw new IllegalStateException(

@@ -250,14 +250,13 @@ final class Journal {
     /// Calls the action for every journal record that moves or removes an entry. The action receives the entry as
     /// it was before the commit, and the log index of the commit.
     static void forEachDeparture(OrderedStore.Records records, ObjLongConsumer<Entry> action) {
-        records.scan(Keys.first(Keys.JOURNAL), Keys.after(Keys.JOURNAL), (key, stored) -> {
+        records.forEach(Keys.first(Keys.JOURNAL), Keys.after(Keys.JOURNAL), (key, stored) -> {
             Wire.JournalLine line =
                     RecordCodec.stored("journal record", Wire.JournalLine.parser(), stored, same -> same);
             if (!JournalLine.What.valueOf(line.getWhat().name()).isLoser()
                     && (line.getAfter().isEmpty() || !line.getFrom().isEmpty())) {
                 action.accept(RecordCodec.entry(Messages.copy(line.getBefore())), Keys.journalIndex(key));
             }
-            return true;
         });
     }
 

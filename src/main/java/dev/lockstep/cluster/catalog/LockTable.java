@@ -8,7 +8,6 @@ import dev.lockstep.cluster.catalog.records.HeldLock;
 import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.records.LockRun;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
-import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -20,13 +19,7 @@ import java.util.Optional;
 ///
 /// The only rule is a compare-and-set. Leases and timeouts depend on clocks, so they are left to the nodes that
 /// propose the commands; see `LockLeases`.
-public final class LockTable {
-    private final OrderedStore.Records records;
-
-    LockTable(OrderedStore.Records records) {
-        this.records = records;
-    }
-
+public record LockTable(OrderedStore.Records records) {
     public Optional<HeldLock> holder(RelativePath path) {
         return Optional.ofNullable(records.get(key(Keys.LOCK, path))).map(HeldLock::decode);
     }
@@ -39,9 +32,7 @@ public final class LockTable {
     public Map<RelativePath, HeldLock> all() {
         Map<RelativePath, HeldLock> all = new LinkedHashMap<>();
         scan(Keys.LOCK)
-                .forEach((key, stored) -> all.put(
-                        key.size() == 1 ? RelativePath.ROOT : RelativePath.of(key.slice(1, key.size())),
-                        HeldLock.decode(stored)));
+                .forEach((key, stored) -> all.put(RelativePath.of(key.slice(1, key.size())), HeldLock.decode(stored)));
         return all;
     }
 
@@ -84,18 +75,11 @@ public final class LockTable {
 
     private Map<Bytes, Bytes> scan(byte kind) {
         Map<Bytes, Bytes> found = new LinkedHashMap<>();
-        records.scan(
-                key(kind, RelativePath.ROOT),
-                key((byte) (kind + 1), RelativePath.ROOT),
-                (key, value) -> found.put(key, value) == null);
+        records.forEach(Keys.first(kind), Keys.after(kind), found::put);
         return found;
     }
 
     private static Bytes key(byte kind, RelativePath path) {
-        Bytes name = path.toBytes();
-        return Bytes.wrap(ByteBuffer.allocate(1 + name.size())
-                .put(kind)
-                .put(name.unsafeArray())
-                .array());
+        return Keys.first(kind).concat(path.toBytes());
     }
 }

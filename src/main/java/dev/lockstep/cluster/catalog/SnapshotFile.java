@@ -47,10 +47,7 @@ record SnapshotFile(Path file, Summary summary) {
         try (var digesting = new DigestOutputStream(Files.newOutputStream(file), Digest.digester());
                 var out = new DataOutputStream(new BufferedOutputStream(digesting, BUFFER_BYTES))) {
             out.write(HEAD);
-            records.scan(Bytes.EMPTY, Keys.after((byte) 0x7e), (key, value) -> {
-                writeRecord(out, key, value);
-                return true;
-            });
+            records.forEach(Bytes.EMPTY, Keys.after((byte) 0x7e), (key, value) -> writeRecord(out, key, value));
             out.writeInt(END);
             out.flush();
             digesting.on(false);

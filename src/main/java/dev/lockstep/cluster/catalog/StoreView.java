@@ -27,7 +27,6 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 import dev.lockstep.disk.index.Workspace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableMap;
@@ -84,20 +83,13 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
 
     @Override
     public void forEachChild(EntryId parent, Consumer<Entry> action) {
-        records.scan(Keys.firstChild(parent), Keys.afterChildren(parent), (_, id) -> {
-            action.accept(linked(id));
-            return true;
-        });
+        records.forEach(Keys.firstChild(parent), Keys.afterChildren(parent), (_, id) -> action.accept(linked(id)));
     }
 
     @Override
     public List<Entry> children(EntryId parent, @Nullable Name after, int limit) {
         List<Entry> children = new ArrayList<>();
-        // Appending a zero byte gives the smallest key that sorts after this name.
-        Bytes from = after == null
-                ? Bytes.EMPTY
-                : Bytes.wrap(
-                        Arrays.copyOf(after.bytes().toArray(), after.bytes().size() + 1));
+        Bytes from = after == null ? Bytes.EMPTY : Keys.successor(after.bytes());
         records.scan(Keys.firstChild(parent, from), Keys.afterChildren(parent), (_, id) -> {
             children.add(linked(id));
             return children.size() < limit;
@@ -107,18 +99,18 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
 
     @Override
     public void forEachEntry(Consumer<Entry> action) {
-        records.scan(Keys.first(Keys.ENTRY), Keys.after(Keys.ENTRY), (_, stored) -> {
-            action.accept(RecordCodec.entry(stored));
-            return true;
-        });
+        records.forEach(
+                Keys.first(Keys.ENTRY),
+                Keys.after(Keys.ENTRY),
+                (_, stored) -> action.accept(RecordCodec.entry(stored)));
     }
 
     @Override
     public void forEachName(BiConsumer<CatalogName, EntryId> action) {
-        records.scan(Keys.first(Keys.CHILD), Keys.after(Keys.CHILD), (key, id) -> {
-            action.accept(Keys.catalogName(key), Keys.id(id));
-            return true;
-        });
+        records.forEach(
+                Keys.first(Keys.CHILD),
+                Keys.after(Keys.CHILD),
+                (key, id) -> action.accept(Keys.catalogName(key), Keys.id(id)));
     }
 
     @Override
@@ -181,7 +173,7 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
         EntryId first = new EntryId(after.value() + 1);
         records.scan(Keys.conflictCopy(first), Keys.after(Keys.CONFLICT_COPY), (key, _) -> {
             if (copies.size() < limit) {
-                copies.add(existing(Keys.id(key)));
+                copies.add(linked(key));
             }
             return copies.size() < limit;
         });
@@ -191,7 +183,7 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     @Override
     public void forEachConflictCopy(Entry original, Consumer<Entry> action) {
         Bytes beginning = ConflictMark.beginning(original.name());
-        records.scan(
+        records.forEach(
                 Keys.firstChild(original.parent(), beginning),
                 Keys.afterChildren(original.parent(), beginning),
                 (_, id) -> {
@@ -199,7 +191,6 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
                     if (copy.isConflictCopy()) {
                         action.accept(copy);
                     }
-                    return true;
                 });
     }
 
@@ -354,10 +345,10 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
     @Override
     public NavigableMap<Long, Erasure> erasures() {
         NavigableMap<Long, Erasure> all = new TreeMap<>();
-        records.scan(Keys.first(Keys.ERASURE), Keys.after(Keys.ERASURE), (key, stored) -> {
-            all.put(Keys.erasureIndex(key), Erasure.decode(stored));
-            return true;
-        });
+        records.forEach(
+                Keys.first(Keys.ERASURE),
+                Keys.after(Keys.ERASURE),
+                (key, stored) -> all.put(Keys.erasureIndex(key), Erasure.decode(stored)));
         return all;
     }
 
@@ -371,11 +362,9 @@ record StoreView(OrderedStore.Records records, Summary summary) implements Catal
         return new CatalogAsOf(this, since, node, only, scope);
     }
 
-    private Entry linked(Bytes id) {
-        return existing(Keys.id(id));
-    }
-
-    private Entry existing(EntryId id) {
+    /// @param link a key or value that ends with the id of the entry
+    private Entry linked(Bytes link) {
+        EntryId id = Keys.id(link);
         Entry entry = entry(id);
         if (entry == null) {
             throw new IllegalStateException("the catalog is damaged: it refers to the missing entry " + id);

@@ -38,10 +38,10 @@ final class Tally {
     /// Computes the total size of all files by reading every entry of the catalog.
     static long fileBytes(OrderedStore.Records records) {
         long[] sum = {0};
-        records.scan(Keys.first(Keys.ENTRY), Keys.after(Keys.ENTRY), (_, value) -> {
-            sum[0] += bytes(RecordCodec.entry(value));
-            return true;
-        });
+        records.forEach(
+                Keys.first(Keys.ENTRY),
+                Keys.after(Keys.ENTRY),
+                (_, value) -> sum[0] += bytes(RecordCodec.entry(value)));
         return sum[0];
     }
 

@@ -34,23 +34,21 @@ public final class TreeDigest {
     }
 
     public void add(Entry entry) {
-        byte[] term = hash(entry);
-        int carry = 0;
-        for (int i = SUM_BYTES - 1; i >= 0; i--) {
-            int total = (sum[i] & 0xff) + (term[i] & 0xff) + carry;
-            sum[i] = (byte) total;
-            carry = total >>> 8;
-        }
+        accumulate(entry, 1);
     }
 
     /// Removes an entry from the digest. The entry must equal an entry that was passed to [#add].
     public void remove(Entry entry) {
+        accumulate(entry, -1);
+    }
+
+    private void accumulate(Entry entry, int sign) {
         byte[] term = hash(entry);
-        int borrow = 0;
+        int carry = 0;
         for (int i = SUM_BYTES - 1; i >= 0; i--) {
-            int total = (sum[i] & 0xff) - (term[i] & 0xff) - borrow;
+            int total = (sum[i] & 0xff) + sign * (term[i] & 0xff) + carry;
             sum[i] = (byte) total;
-            borrow = total < 0 ? 1 : 0;
+            carry = total >> 8;
         }
     }
 

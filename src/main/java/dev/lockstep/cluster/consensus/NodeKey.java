@@ -1,8 +1,7 @@
 package dev.lockstep.cluster.consensus;
 
+import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.StoreId;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
@@ -21,11 +20,7 @@ public record NodeKey(PrivateKey key, X509Certificate certificate) {
     /// Derives the id of a node's state directory from the node's public key. The id is the first 128 bits of the
     /// key's SHA-256 digest.
     public static StoreId storeOf(PublicKey key) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
-            return new StoreId(HexFormat.of().formatHex(digest, 0, STORE_BYTES));
-        } catch (NoSuchAlgorithmException missing) {
-            throw new IllegalStateException("this Java runtime does not support SHA-256", missing);
-        }
+        byte[] digest = Digest.digester().digest(key.getEncoded());
+        return new StoreId(HexFormat.of().formatHex(digest, 0, STORE_BYTES));
     }
 }

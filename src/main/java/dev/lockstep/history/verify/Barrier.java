@@ -43,7 +43,15 @@ import org.jspecify.annotations.Nullable;
 /// sync fails if a file is unreadable, or if the node has halted deletions. A member may be unable to write an
 /// entry, for example because its disk is full or the file is open for writing. In that case `--all` fails at the
 /// timeout, whereas `--up` lists the entry and succeeds.
-public final class Barrier {
+///
+/// @param questions sends requests to all members that have a folder, which are the servers and the readers
+public record Barrier(
+        NodeId self,
+        Consensus consensus,
+        FolderReplica replica,
+        FolderWatch watcher,
+        PeerQuestions questions,
+        Predicate<NodeId> isReader) {
     public static final String PLACED = "verify.placed";
     /// A [#PLACED] request for log index 0, which every member can answer immediately. It serves as a ping.
     static final Bytes SIGN_OF_LIFE = Bytes.utf8("0 0");
@@ -56,29 +64,6 @@ public final class Barrier {
     /// it cannot write to its folder. Instead, the answer lists the path and the reason for each such entry.
     /// Older releases never send the flag.
     private static final String LISTING = "listing";
-
-    private final NodeId self;
-    private final Consensus consensus;
-    private final FolderReplica replica;
-    private final FolderWatch watcher;
-    private final PeerQuestions questions;
-    private final Predicate<NodeId> isReader;
-
-    /// @param questions sends requests to all members that have a folder, which are the servers and the readers
-    public Barrier(
-            NodeId self,
-            Consensus consensus,
-            FolderReplica replica,
-            FolderWatch watcher,
-            PeerQuestions questions,
-            Predicate<NodeId> isReader) {
-        this.isReader = isReader;
-        this.self = self;
-        this.consensus = consensus;
-        this.replica = replica;
-        this.watcher = watcher;
-        this.questions = questions;
-    }
 
     /// Specifies which members must have written the changes to their folders.
     public enum Reach {

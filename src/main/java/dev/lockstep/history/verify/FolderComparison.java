@@ -15,33 +15,20 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Compares the catalogs and folders of all members. Thread-safe.
-public final class FolderComparison {
+///
+/// @param entries supplies the number of entries in the catalog
+public record FolderComparison(
+        Barrier barrier,
+        Supplier<TreeState> audit,
+        LongSupplier entries,
+        DeepVerify deepVerify,
+        PeerQuestions questions) {
     public static final String TREE = "verify.tree";
     private static final Duration COMPARE_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration COMPARE_DAMAGED_TIMEOUT = Duration.ofSeconds(5);
     /// The time that one pass over the folder may take for each entry in the catalog. A million entries get 17
     /// minutes.
     private static final Duration TIME_PER_ENTRY = Duration.ofMillis(1);
-
-    private final Barrier barrier;
-    private final Supplier<TreeState> audit;
-    private final LongSupplier entries;
-    private final DeepVerify deepVerify;
-    private final PeerQuestions questions;
-
-    /// @param entries supplies the number of entries in the catalog
-    public FolderComparison(
-            Barrier barrier,
-            Supplier<TreeState> audit,
-            LongSupplier entries,
-            DeepVerify deepVerify,
-            PeerQuestions questions) {
-        this.barrier = barrier;
-        this.audit = audit;
-        this.entries = entries;
-        this.deepVerify = deepVerify;
-        this.questions = questions;
-    }
 
     /// Compares this node's folder with its catalog, and returns the result.
     public TreeState here() {

@@ -15,22 +15,9 @@ import java.util.function.Supplier;
 
 /// Applies the bandwidth limits to the network links between this node and its peers, and reports the state of
 /// these links. Thread-safe.
-public final class NodeLinks {
+public record NodeLinks(
+        NetworkLinks lines, LinkSurvey survey, Members members, Transfer transfer, Supplier<RateLimits> limits) {
     private static final Duration LOST_LATELY = Duration.ofSeconds(45);
-
-    private final NetworkLinks lines;
-    private final LinkSurvey survey;
-    private final Members members;
-    private final Transfer transfer;
-    private final Supplier<RateLimits> limits;
-
-    NodeLinks(NetworkLinks lines, LinkSurvey survey, Members members, Transfer transfer, Supplier<RateLimits> limits) {
-        this.lines = lines;
-        this.survey = survey;
-        this.members = members;
-        this.transfer = transfer;
-        this.limits = limits;
-    }
 
     /// Creates the links to the peers. Tests set the system property `lockstep.nearNanos` so that all peers are
     /// treated as remote (high-latency).
@@ -54,10 +41,6 @@ public final class NodeLinks {
                         .anyMatch(member -> caller.store().equals(Optional.of(member.store()))
                                 && lines.to(member.node()).isFar());
         return isLimited ? transfer.serveFar(method, request) : transfer.serve(method, request);
-    }
-
-    public LinkSurvey survey() {
-        return survey;
     }
 
     /// Returns the number of bytes that were fetched from peers; see [Transfer#fetchedBytes].

@@ -64,7 +64,7 @@ public sealed interface Command {
 
         static SwapLock of(Wire.LockSwap message) {
             return new SwapLock(
-                    message.getPath().isEmpty() ? RelativePath.ROOT : RelativePath.of(Messages.copy(message.getPath())),
+                    RelativePath.of(Messages.copy(message.getPath())),
                     message.getVersion(),
                     message.hasNext() ? Optional.of(HeldLock.of(message.getNext())) : Optional.empty(),
                     message.hasRun() ? Optional.of(LockRun.of(message.getRun())) : Optional.empty());

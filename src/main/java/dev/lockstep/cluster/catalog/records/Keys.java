@@ -113,11 +113,7 @@ public final class Keys {
 
     /// Returns the start of the key range of the children whose names start with `beginning`.
     public static Bytes firstChild(EntryId parent, Bytes beginning) {
-        Bytes directory = firstChild(parent);
-        return Bytes.wrap(ByteBuffer.allocate(directory.size() + beginning.size())
-                .put(directory.unsafeArray())
-                .put(beginning.unsafeArray())
-                .array());
+        return firstChild(parent).concat(beginning);
     }
 
     /// Returns the exclusive end of the key range of the children whose names start with `beginning`.
@@ -134,10 +130,7 @@ public final class Keys {
     }
 
     public static Bytes invitation(Digest secret) {
-        return Bytes.wrap(ByteBuffer.allocate(1 + secret.bytes().size())
-                .put(INVITATION)
-                .put(secret.bytes().unsafeArray())
-                .array());
+        return first(INVITATION).concat(secret.bytes());
     }
 
     public static Bytes admitted(NodeId node) {
@@ -145,10 +138,7 @@ public final class Keys {
     }
 
     public static Bytes lostStore(NodeId node, StoreId store) {
-        byte[] digits = store.value().getBytes(StandardCharsets.US_ASCII);
-        byte[] key = ofNode(LOST_STORE, node, 1 + digits.length).unsafeArray();
-        System.arraycopy(digits, 0, key, key.length - digits.length, digits.length);
-        return Bytes.wrap(key);
+        return firstLostStore(node).concat(Bytes.utf8(store.value()));
     }
 
     public static StoreId lostStore(Bytes key) {
@@ -286,10 +276,7 @@ public final class Keys {
     }
 
     public static Bytes erasure(long logIndex) {
-        return Bytes.wrap(ByteBuffer.allocate(1 + Long.BYTES)
-                .put(ERASURE)
-                .putLong(logIndex)
-                .array());
+        return first(ERASURE).concat(Bytes.ofLong(logIndex));
     }
 
     public static long erasureIndex(Bytes key) {
@@ -316,7 +303,7 @@ public final class Keys {
     }
 
     public static Bytes value(EntryId id) {
-        return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(id.value()).array());
+        return Bytes.ofLong(id.value());
     }
 
     private static Bytes ofId(byte kind, EntryId id) {

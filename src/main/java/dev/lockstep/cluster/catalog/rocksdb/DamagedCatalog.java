@@ -7,8 +7,6 @@ import org.rocksdb.Status;
 
 /// Thrown if the files of the catalog are missing or damaged.
 public final class DamagedCatalog extends IOException {
-    private static final long serialVersionUID = 1;
-
     DamagedCatalog(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

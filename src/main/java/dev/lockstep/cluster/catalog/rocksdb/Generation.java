@@ -247,7 +247,7 @@ final class Generation {
     }
 
     private class Reading implements OrderedStore.Records {
-        private final ReadOptions how;
+        final ReadOptions how;
 
         Reading(ReadOptions how) {
             this.how = how;
@@ -290,18 +290,12 @@ final class Generation {
     }
 
     private final class PinnedReading extends Reading implements OrderedStore.Pin {
-        private final ReadOptions how;
         private final Snapshot snapshot;
         private boolean isClosed;
 
         PinnedReading(Snapshot snapshot) {
-            this(snapshot, new ReadOptions().setVerifyChecksums(true).setSnapshot(snapshot));
-        }
-
-        private PinnedReading(Snapshot snapshot, ReadOptions how) {
-            super(how);
+            super(new ReadOptions().setVerifyChecksums(true).setSnapshot(snapshot));
             this.snapshot = snapshot;
-            this.how = how;
         }
 
         @Override

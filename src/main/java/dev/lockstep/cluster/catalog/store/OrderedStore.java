@@ -5,12 +5,13 @@ import java.io.IOException;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The key-value store that holds the catalog's records. Keys and values are byte strings, and keys are sorted as
 /// unsigned bytes.
 ///
-/// Only one thread may write. Any thread may read, but not during [#commit], [#replaceAll] or [#close]; the lock
+/// Only one thread may write. Any thread may read, but not during [#commit], a replacement or [#close]; the lock
 /// of the catalog ensures this. A snapshot from [#pin] can be read at any time. If the disk fails or the data is
 /// damaged, methods throw [java.io.UncheckedIOException], and the store must not be written afterwards.
 public interface OrderedStore extends AutoCloseable {
@@ -22,6 +23,14 @@ public interface OrderedStore extends AutoCloseable {
 
         /// Visits the records from `from`, inclusive, to `to`, exclusive, in the order of their keys.
         void scan(Bytes from, Bytes to, Visitor visitor);
+
+        /// Like [#scan], but never stops early.
+        default void forEach(Bytes from, Bytes to, BiConsumer<Bytes, Bytes> action) {
+            scan(from, to, (key, value) -> {
+                action.accept(key, value);
+                return true;
+            });
+        }
     }
 
     @FunctionalInterface
@@ -77,17 +86,11 @@ public interface OrderedStore extends AutoCloseable {
     /// Returns a snapshot of the current records, which remains readable until it is closed.
     Pin pin();
 
-    /// Durably replaces all records with the records from `source`.
-    ///
-    /// @throws IOException if the source or the disk fails. The store is then unchanged
-    default void replaceAll(Source source) throws IOException {
-        prepareReplacement(source).run();
-    }
-
-    /// Prepares [#replaceAll] by loading the new records, which is slow. Readers see the previous records until
-    /// the caller runs the returned action. Nothing may be committed in between.
+    /// Durably replaces all records with the records from `source`, which is slow. Readers see the previous records
+    /// until the caller runs the returned action. Nothing may be committed in between.
     ///
     /// @return a fast action that switches to the new records. The caller must run the action
+    /// @throws IOException if the source or the disk fails. The store is then unchanged
     Runnable prepareReplacement(Source source) throws IOException;
 
     /// Makes all earlier commits durable. Any thread may call this at any time.

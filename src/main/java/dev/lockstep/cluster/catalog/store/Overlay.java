@@ -28,8 +28,7 @@ public final class Overlay implements OrderedStore.Records {
     }
 
     public void writeTo(OrderedStore.Batch batch) {
-        writes.forEach(
-                (key, value) -> value.ifPresentOrElse(present -> batch.put(key, present), () -> batch.delete(key)));
+        batch.writes().putAll(writes);
     }
 
     /// Returns the value that was written to this overlay, or null if there is none. Stored records are ignored.

@@ -1,10 +1,10 @@
 package dev.lockstep.cluster.consensus.ratis;
 
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
+import dev.lockstep.cluster.consensus.transport.RatisInternals;
 import dev.lockstep.cluster.link.LeaderChoice;
 import dev.lockstep.cluster.link.NetworkLink;
 import dev.lockstep.cluster.link.NetworkLinks;
-import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -67,16 +67,8 @@ final class AdaptiveElectionTimeout {
     }
 
     private void set(String name, long before, long millis) {
-        if (millis == before) {
-            return;
-        }
-        try {
-            Field field = settings.getClass().getDeclaredField(name);
-            field.setAccessible(true);
-            field.set(settings, TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS));
-        } catch (ReflectiveOperationException another) {
-            throw new IllegalStateException(
-                    "unsupported Ratis version: an internal field or method is not accessible", another);
+        if (millis != before) {
+            RatisInternals.set(settings, name, TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS));
         }
     }
 }

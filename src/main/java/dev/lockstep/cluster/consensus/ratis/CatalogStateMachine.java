@@ -287,8 +287,8 @@ final class CatalogStateMachine extends BaseStateMachine {
     }
 
     private static Message answer(long logIndex) {
-        return Message.valueOf(UnsafeByteOperations.unsafeWrap(
-                java.nio.ByteBuffer.allocate(Long.BYTES).putLong(0, logIndex).array()));
+        return Message.valueOf(
+                UnsafeByteOperations.unsafeWrap(Bytes.ofLong(logIndex).unsafeArray()));
     }
 
     /// Starts a snapshot when one is due. Ratis calls this method after each log entry.

@@ -244,7 +244,7 @@ final class ConfirmedEntries {
                 .map(sender -> correct(sender.getFollower(), end))
                 .orElse(-1L);
         if (!end.hasTerm()) {
-            return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(0, sent).array());
+            return Bytes.ofLong(sent);
         }
         TermIndex confirmed = ends.of(asking);
         // The answer names a log entry, and the asking node will vote only for candidates that have this

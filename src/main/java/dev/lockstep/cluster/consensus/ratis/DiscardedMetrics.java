@@ -31,9 +31,7 @@ public final class DiscardedMetrics extends MetricRegistries {
     }
 
     @Override
-    public void clear() {
-        // No registries are kept, so there is nothing to clear.
-    }
+    public void clear() {}
 
     @Override
     public Set<MetricRegistryInfo> getMetricRegistryInfos() {
@@ -47,19 +45,13 @@ public final class DiscardedMetrics extends MetricRegistries {
 
     @Override
     public void addReporterRegistration(
-            Consumer<RatisMetricRegistry> reporter, Consumer<RatisMetricRegistry> stopReporter) {
-        // The metrics are discarded, so there is nothing to report.
-    }
+            Consumer<RatisMetricRegistry> reporter, Consumer<RatisMetricRegistry> stopReporter) {}
 
     @Override
-    public void enableJmxReporter() {
-        // The metrics are discarded, so there is nothing to report.
-    }
+    public void enableJmxReporter() {}
 
     @Override
-    public void enableConsoleReporter(TimeDuration rate) {
-        // The metrics are discarded, so there is nothing to report.
-    }
+    public void enableConsoleReporter(TimeDuration rate) {}
 
     private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry {
         private static final Timekeeper TIMER = () -> () -> 0;
@@ -75,9 +67,7 @@ public final class DiscardedMetrics extends MetricRegistries {
         }
 
         @Override
-        public <T> void gauge(String name, Supplier<Supplier<T>> gauge) {
-            // The gauge is discarded, because nothing reads it.
-        }
+        public <T> void gauge(String name, Supplier<Supplier<T>> gauge) {}
 
         @Override
         public boolean remove(String name) {
@@ -94,14 +84,10 @@ public final class DiscardedMetrics extends MetricRegistries {
         NONE;
 
         @Override
-        public void inc(long n) {
-            // The count is discarded.
-        }
+        public void inc(long n) {}
 
         @Override
-        public void dec(long n) {
-            // The count is discarded.
-        }
+        public void dec(long n) {}
 
         @Override
         public long getCount() {

@@ -1,6 +1,6 @@
 package dev.lockstep.cluster.consensus.ratis;
 
-import java.lang.reflect.Field;
+import dev.lockstep.cluster.consensus.transport.RatisInternals;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.conf.RaftProperties;
@@ -34,14 +34,7 @@ final class ElectionBackoff {
     ElectionBackoff(RaftServer server, RaftServer.Division division) {
         this.settings = server.getProperties();
         this.division = division;
-        try {
-            Field field = division.getClass().getDeclaredField("firstElectionSinceStartup");
-            field.setAccessible(true);
-            this.isFirstElection = (AtomicBoolean) field.get(division);
-        } catch (ReflectiveOperationException another) {
-            throw new IllegalStateException(
-                    "unsupported Ratis version: an internal field or method is not accessible", another);
-        }
+        this.isFirstElection = (AtomicBoolean) RatisInternals.get(division, "firstElectionSinceStartup");
     }
 
     /// Adjusts the election timeout. Called once per second.

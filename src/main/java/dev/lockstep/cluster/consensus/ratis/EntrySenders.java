@@ -1,7 +1,7 @@
 package dev.lockstep.cluster.consensus.ratis;
 
-import dev.lockstep.cluster.consensus.ratis.storage.ReplayedSegments;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
+import dev.lockstep.cluster.consensus.transport.RatisInternals;
 import dev.lockstep.cluster.link.NetworkLink;
 import dev.lockstep.cluster.link.NetworkLinks;
 import java.util.Collection;
@@ -54,21 +54,12 @@ final class EntrySenders {
     /// 3.3.0 never counts a learner as caught up, so one slow new node would cut off all learners until the next
     /// leader is elected. Marking the members is safe, because a node becomes a member only after it has caught
     /// up.
-    ///
-    /// Ratis has no public method to mark a follower as caught up, so the internal method is called by
-    /// reflection, as in [ReplayedSegments].
     void keepMembers(RaftServer.Division division) {
         // Ratis holds the same lock when it decides which new nodes have caught up.
         synchronized (division) {
             for (EntrySender sender : senders) {
                 if (RaftMembers.isIn(sender.getFollowerId(), division.getRaftConf())) {
-                    Object follower = sender.getFollower();
-                    try {
-                        ReplayedSegments.method(follower.getClass(), "catchUp").invoke(follower);
-                    } catch (ReflectiveOperationException another) {
-                        throw new IllegalStateException(
-                                "unsupported Ratis version: an internal field or method is not accessible", another);
-                    }
+                    RatisInternals.call(sender.getFollower(), "catchUp");
                 }
             }
         }

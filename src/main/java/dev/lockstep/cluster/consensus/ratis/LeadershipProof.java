@@ -5,7 +5,6 @@ import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -22,26 +21,13 @@ import org.apache.ratis.server.RaftServer;
 /// could return stale data.
 ///
 /// Thread-safe.
-final class LeadershipProof {
-    private final PeerCalls calls;
-    private final RaftServer.Division division;
-    private final String method;
-    private final Duration timeout;
-
-    /// @param method the name of the call that asks for the term
-    LeadershipProof(PeerCalls calls, RaftServer.Division division, String method, Duration timeout) {
-        this.calls = calls;
-        this.division = division;
-        this.method = method;
-        this.timeout = timeout;
-    }
-
+///
+/// @param method the name of the call that asks for the term
+record LeadershipProof(PeerCalls calls, RaftServer.Division division, String method, Duration timeout) {
     /// Answers a leader that is checking its leadership. The answer is this node's current Raft term, encoded in
     /// eight bytes.
     Bytes answer() {
-        return Bytes.wrap(ByteBuffer.allocate(Long.BYTES)
-                .putLong(0, division.getInfo().getCurrentTerm())
-                .array());
+        return Bytes.ofLong(division.getInfo().getCurrentTerm());
     }
 
     /// @return a future that completes once a majority has confirmed the leadership. The future fails with an

@@ -1,6 +1,7 @@
 package dev.lockstep.cluster.consensus.ratis;
 
-import dev.lockstep.cluster.consensus.ratis.storage.ReplayedSegments;
+import dev.lockstep.cluster.consensus.transport.RatisInternals;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
@@ -12,8 +13,6 @@ import org.apache.ratis.server.RaftServer;
 /// the timer thread to exit. If the timer thread has just woken up and is waiting for the same lock, a deadlock
 /// occurs, and the node receives no more entries. The thread of a learner is therefore stopped before any entry
 /// is appended. Ratis starts a new thread when the node becomes a voter.
-///
-/// Ratis has no public method for this, so the internal method is called by reflection, as in [ReplayedSegments].
 final class LearnersTimer {
     private LearnersTimer() {}
 
@@ -33,13 +32,12 @@ final class LearnersTimer {
     static void becomeLearnerUnlessVoter(RaftServer.Division division) {
         synchronized (division) {
             if (division.getInfo().isFollower() && division.getRaftConf().getPeer(division.getId()) == null) {
-                try {
-                    ReplayedSegments.method(division.getClass(), "setRole", RaftPeerRole.class, Object.class)
-                            .invoke(division, RaftPeerRole.LISTENER, "no voter");
-                } catch (ReflectiveOperationException another) {
-                    throw new IllegalStateException(
-                            "unsupported Ratis version: an internal field or method is not accessible", another);
-                }
+                RatisInternals.call(
+                        division,
+                        "setRole",
+                        List.of(RaftPeerRole.class, Object.class),
+                        RaftPeerRole.LISTENER,
+                        "no voter");
             }
         }
     }
@@ -57,15 +55,8 @@ final class LearnersTimer {
             if (division.getInfo().getCurrentRole() != RaftPeerRole.LISTENER) {
                 return CompletableFuture.completedFuture(null);
             }
-            try {
-                Object role =
-                        ReplayedSegments.method(division.getClass(), "getRole").invoke(division);
-                return (CompletableFuture<?>) ReplayedSegments.method(role.getClass(), "shutdownFollowerState")
-                        .invoke(role);
-            } catch (ReflectiveOperationException another) {
-                throw new IllegalStateException(
-                        "unsupported Ratis version: an internal field or method is not accessible", another);
-            }
+            Object role = RatisInternals.call(division, "getRole");
+            return (CompletableFuture<?>) RatisInternals.call(role, "shutdownFollowerState");
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.lockstep.cluster.consensus.ratis;
 
 import dev.lockstep.base.failpoint.FailPoint;
-import dev.lockstep.cluster.consensus.ratis.storage.ReplayedSegments;
+import dev.lockstep.cluster.consensus.transport.RatisInternals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +17,7 @@ import org.apache.ratis.server.storage.RaftStorageDirectory;
 /// segments that are closed and covered by a snapshot. The deletion therefore takes three steps: close the open
 /// segment, take a snapshot after it, and purge the log.
 ///
-/// Ratis has no public method to close a segment, so the internal methods are called by reflection, as in
-/// [ReplayedSegments]. Only one thread may use this class.
+/// Only one thread may use this class.
 ///
 /// @param appendNothing makes the leader append an empty log entry. This is needed because a snapshot starts or
 ///     finishes only when a log entry is applied
@@ -75,25 +74,15 @@ record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, 
     private void closeOpenSegment(long logIndex) {
         RaftLogBase log = (RaftLogBase) division.getRaftLog();
         try (var _ = log.writeLock()) {
-            Object cache =
-                    ReplayedSegments.method(log.getClass(), "getRaftLogCache").invoke(log);
-            Object open =
-                    ReplayedSegments.method(cache.getClass(), "getOpenSegment").invoke(cache);
+            Object cache = RatisInternals.call(log, "getRaftLogCache");
+            Object open = RatisInternals.call(cache, "getOpenSegment");
             if (open != null
-                    && (long) ReplayedSegments.method(open.getClass(), "getStartIndex")
-                                    .invoke(open)
-                            <= logIndex
-                    && (boolean) ReplayedSegments.method(open.getClass(), "hasEntries")
-                            .invoke(open)) {
-                Object worker = IdleWakeups.field(log, "fileLogWorker").get(log);
-                ReplayedSegments.method(worker.getClass(), "closeLogSegment", open.getClass())
-                        .invoke(worker, open);
-                ReplayedSegments.method(cache.getClass(), "rollOpenSegment", boolean.class)
-                        .invoke(cache, false);
+                    && (long) RatisInternals.call(open, "getStartIndex") <= logIndex
+                    && (boolean) RatisInternals.call(open, "hasEntries")) {
+                Object worker = RatisInternals.get(log, "fileLogWorker");
+                RatisInternals.call(worker, "closeLogSegment", List.of(open.getClass()), open);
+                RatisInternals.call(cache, "rollOpenSegment", List.of(boolean.class), false);
             }
-        } catch (ReflectiveOperationException another) {
-            throw new IllegalStateException(
-                    "unsupported Ratis version: an internal field or method is not accessible", another);
         }
     }
 }

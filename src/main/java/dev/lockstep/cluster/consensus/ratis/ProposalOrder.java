@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Preserves the order of a node's proposals on their way to the leader, although the calls run in parallel.
@@ -71,19 +72,14 @@ final class ProposalOrder {
     /// Calls `entering` with the command once all proposals with lower numbers have entered the log.
     ///
     /// @throws IOException if an earlier proposal does not arrive in time
-    <T> T inTurn(Bytes frame, Entering<T> entering) throws IOException, InterruptedException {
+    <T> T inTurn(Bytes frame, Function<Bytes, T> entering) throws IOException, InterruptedException {
         Wire.NumberedProposal proposal = Messages.decode(Wire.NumberedProposal.parser(), frame);
         awaitTurn(proposal.getStream(), proposal.getNumber());
         try {
-            return entering.enter(Messages.copy(proposal.getCommand()));
+            return entering.apply(Messages.copy(proposal.getCommand()));
         } finally {
             passed(proposal.getStream(), proposal.getNumber());
         }
-    }
-
-    @FunctionalInterface
-    interface Entering<T> {
-        T enter(Bytes command);
     }
 
     private void awaitTurn(long ofStream, long number) throws IOException, InterruptedException {

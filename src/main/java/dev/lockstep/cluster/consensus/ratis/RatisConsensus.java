@@ -32,7 +32,6 @@ import dev.lockstep.cluster.consensus.transport.PeerPort;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
 import java.io.IOException;
 import java.net.BindException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -441,9 +440,7 @@ public final class RatisConsensus implements Consensus {
                             RaftMembers.peerId(MemberCodec.decode(Messages.decode(Wire.Member.parser(), request))));
                 default -> throw new IOException("no such call: " + method);
             };
-            return Bytes.wrap(ByteBuffer.allocate(Long.BYTES)
-                    .putLong(0, answer.get(MEMBERS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
-                    .array());
+            return Bytes.ofLong(answer.get(MEMBERS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException("the node is stopping", interrupted);

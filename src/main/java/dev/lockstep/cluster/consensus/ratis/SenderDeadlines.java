@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.consensus.ratis;
 
+import dev.lockstep.cluster.consensus.transport.RatisInternals;
 import dev.lockstep.cluster.link.NetworkLink;
 import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
@@ -12,52 +13,24 @@ import org.apache.ratis.util.TimeDuration;
 final class SenderDeadlines {
     private final GrpcLogAppender sender;
     private final NetworkLink link;
-    private final Field request = field("requestTimeoutDuration");
+    private final Field request = RatisInternals.field(GrpcLogAppender.class, "requestTimeoutDuration");
 
     private final TimeDuration usualRequest;
 
     SenderDeadlines(GrpcLogAppender sender, NetworkLink link) {
         this.sender = sender;
         this.link = link;
-        try {
-            this.usualRequest = (TimeDuration) request.get(sender);
-
-        } catch (IllegalAccessException another) {
-            throw anotherVersion(another);
-        }
+        this.usualRequest = (TimeDuration) RatisInternals.get(sender, request);
     }
 
     /// Sets the timeout for the next request.
     ///
     /// @param bytes the size of the entries in that request, plus all earlier unacknowledged entries
     void allowEntries(long bytes) {
-        set(request, longer(usualRequest, bytes));
+        RatisInternals.set(sender, request, longer(usualRequest, bytes));
     }
 
     private TimeDuration longer(TimeDuration usual, long bytes) {
         return usual.add(link.allowance(bytes).toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    private void set(Field field, Object value) {
-        try {
-            field.set(sender, value);
-        } catch (IllegalAccessException another) {
-            throw anotherVersion(another);
-        }
-    }
-
-    private static Field field(String name) {
-        try {
-            Field field = GrpcLogAppender.class.getDeclaredField(name);
-            field.setAccessible(true);
-            return field;
-        } catch (NoSuchFieldException another) {
-            throw anotherVersion(another);
-        }
-    }
-
-    private static IllegalStateException anotherVersion(ReflectiveOperationException cause) {
-        return new IllegalStateException(
-                "unsupported Ratis version: an internal field or method is not accessible", cause);
     }
 }

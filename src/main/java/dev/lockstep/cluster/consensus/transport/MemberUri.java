@@ -59,16 +59,11 @@ public final class MemberUri {
         Runnable copy = () -> book.lines().forEach(ALL::put);
         book.listen(copy);
         copy.run();
-        NameResolverRegistry.getDefaultRegistry().register(new Provider(ALL));
+        NameResolverRegistry.getDefaultRegistry().register(new Provider());
     }
 
     private static final class Provider extends NameResolverProvider {
-        private final AddressBook book;
         private final Map<Address, InetSocketAddress> found = new ConcurrentHashMap<>();
-
-        private Provider(AddressBook book) {
-            this.book = book;
-        }
 
         @Override
         protected boolean isAvailable() {
@@ -94,7 +89,7 @@ public final class MemberUri {
         public NameResolver newNameResolver(URI target, NameResolver.Args arguments) {
             String[] parts = target.getPath().split("/", 3);
             return new Resolver(
-                    book,
+                    ALL,
                     new StoreId(parts[1]),
                     Address.parse(parts[2]),
                     found,

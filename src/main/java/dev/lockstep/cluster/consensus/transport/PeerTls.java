@@ -52,19 +52,11 @@ public final class PeerTls {
         }
     }
 
-    static KeyManager keys(NodeKey key) {
-        return new OneKey(key);
-    }
-
-    static TrustManager trust(Gate gate) {
-        return new NamedKey(gate);
-    }
-
     /// A key manager that presents this node's single key in every TLS handshake.
-    private static final class OneKey extends X509ExtendedKeyManager {
+    static final class OneKey extends X509ExtendedKeyManager {
         private final NodeKey key;
 
-        private OneKey(NodeKey key) {
+        OneKey(NodeKey key) {
             this.key = key;
         }
 
@@ -111,10 +103,10 @@ public final class PeerTls {
 
     /// Checks that the called node presents the expected key, by comparing the key's digest (the store id). The
     /// TLS handshake has already proved that the other side has the private key.
-    private static final class NamedKey extends X509ExtendedTrustManager {
+    static final class NamedKey extends X509ExtendedTrustManager {
         private final Gate gate;
 
-        private NamedKey(Gate gate) {
+        NamedKey(Gate gate) {
             this.gate = gate;
         }
 

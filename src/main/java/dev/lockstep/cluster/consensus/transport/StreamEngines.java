@@ -112,9 +112,9 @@ final class StreamEngines implements AutoCloseable {
             // Host name verification is disabled, because the trust manager compares keys instead.
             contexts = new Contexts(
                     build(SslContextBuilder.forClient()
-                            .keyManager(PeerTls.keys(key))
+                            .keyManager(new PeerTls.OneKey(key))
                             .endpointIdentificationAlgorithm(null)),
-                    build(SslContextBuilder.forServer(PeerTls.keys(key)).clientAuth(ClientAuth.REQUIRE)));
+                    build(SslContextBuilder.forServer(new PeerTls.OneKey(key)).clientAuth(ClientAuth.REQUIRE)));
         }
         return contexts;
     }
@@ -122,7 +122,7 @@ final class StreamEngines implements AutoCloseable {
     private SslContext build(SslContextBuilder builder) throws SSLException {
         SslContext context = builder.sslProvider(SslProvider.OPENSSL_REFCNT)
                 .protocols(PeerTls.PROTOCOL)
-                .trustManager(PeerTls.trust(gate))
+                .trustManager(new PeerTls.NamedKey(gate))
                 .build();
         ((OpenSslSessionContext) context.sessionContext()).setSessionCacheEnabled(false);
         return context;

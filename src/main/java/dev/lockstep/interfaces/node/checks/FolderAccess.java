@@ -4,7 +4,6 @@ import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
-import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Catalog;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which files of the folder a local user may access through the node. Administrators may access all
@@ -85,7 +83,7 @@ public final class FolderAccess implements AutoCloseable {
     public NewAttributes ofNew(int user, RelativePath path) {
         for (int depth = path.depth() - 1; depth >= 0; depth--) {
             try {
-                Stamp above = machine.statWithLists(inMachine(path.names().subList(0, depth)));
+                Stamp above = machine.statWithLists(folder.resolve(path.ancestor(depth)));
                 if (above != null && above.kind() == Kind.DIRECTORY) {
                     return new NewAttributes(
                             users.ofNew(user, Kind.FILE, above), users.ofNew(user, Kind.DIRECTORY, above));
@@ -103,7 +101,7 @@ public final class FolderAccess implements AutoCloseable {
     /// @return the reason for the refusal in one line; empty if access is allowed
     public Optional<String> refusal(int user, Wish wish, RelativePath path, Optional<Revision> revision)
             throws IOException {
-        RelativePath whole = inMachine(path.names());
+        RelativePath whole = folder.resolve(path);
         RelativePath above = RelativePath.ROOT;
         Stamp directory = machine.stat(above);
         for (int depth = 1; directory != null && depth < whole.depth(); depth++) {
@@ -160,15 +158,10 @@ public final class FolderAccess implements AutoCloseable {
             owner = agreed.owner().isEmpty() ? owner : agreed.owner();
             Attributes elsewhere = agreed.ownedBy(owner, agreed.group());
             if (!users.may(user, needed, agreed) && !users.may(user, needed, elsewhere)) {
-                return refused(inMachine(path.names().subList(0, i + 1)), agreed);
+                return refused(folder.resolve(path.ancestor(i + 1)), agreed);
             }
         }
         return Optional.empty();
-    }
-
-    private RelativePath inMachine(List<Name> names) {
-        return new RelativePath(
-                Stream.concat(folder.names().stream(), names.stream()).toList());
     }
 
     private Optional<String> refused(RelativePath whole, Attributes agreed) {
@@ -185,11 +178,8 @@ public final class FolderAccess implements AutoCloseable {
     }
 
     private Optional<String> refused(RelativePath whole, String owner, int mode) {
-        boolean isBelow = whole.depth() > folder.depth()
-                && whole.names().subList(0, folder.depth()).equals(folder.names());
-        String shown = isBelow
-                ? new RelativePath(whole.names().subList(folder.depth(), whole.depth())).toString()
-                : "/" + whole;
+        boolean isBelow = whole.depth() > folder.depth() && whole.startsWith(folder);
+        String shown = isBelow ? whole.relativeTo(folder).toString() : "/" + whole;
         return Optional.of(String.format(
                 Locale.ROOT,
                 "permission denied: %s belongs to %s%s (%04o); %s",

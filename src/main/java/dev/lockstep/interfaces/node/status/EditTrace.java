@@ -16,22 +16,10 @@ import java.util.stream.Collectors;
 
 /// Shows how long each replication stage took for the latest edits of a file. The timings are collected from all
 /// members that respond.
-public final class EditTrace {
+public record EditTrace(NodeId self, FolderReplica replica, PeerQuestions questions, InstantSource clock) {
     public static final String TRACE = "verify.trace";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final double NANOS_PER_MILLI = 1e6;
-
-    private final NodeId self;
-    private final FolderReplica replica;
-    private final PeerQuestions questions;
-    private final InstantSource clock;
-
-    public EditTrace(NodeId self, FolderReplica replica, PeerQuestions questions, InstantSource clock) {
-        this.self = self;
-        this.replica = replica;
-        this.questions = questions;
-        this.clock = clock;
-    }
 
     /// The timing of one replication stage of one edit on one node.
     ///

@@ -86,7 +86,7 @@ final class RocksStoreTest {
         try (RocksStore store = RocksStore.open(directory)) {
             store.commit(put("old", "1"));
             try (OrderedStore.Pin pin = store.pin()) {
-                store.replaceAll(sink -> {
+                replaceAll(store, sink -> {
                     for (int i = 0; i < 5000; i++) {
                         sink.put(Bytes.utf8("key " + i), Bytes.utf8("value"));
                     }
@@ -107,14 +107,14 @@ final class RocksStoreTest {
     void databaseKeepsItsRecordsIfABulkReplacementFails() throws IOException {
         try (RocksStore store = RocksStore.open(directory)) {
             store.commit(put("kept", "1"));
-            assertThatThrownBy(() -> store.replaceAll(sink -> {
+            assertThatThrownBy(() -> replaceAll(store, sink -> {
                         sink.put(Bytes.utf8("half"), Bytes.utf8("1"));
                         throw new IOException("no more");
                     }))
                     .isInstanceOf(IOException.class);
             assertThat(store.records().get(Bytes.utf8("kept"))).isNotNull();
 
-            store.replaceAll(sink -> sink.put(Bytes.utf8("next"), Bytes.utf8("1")));
+            replaceAll(store, sink -> sink.put(Bytes.utf8("next"), Bytes.utf8("1")));
             assertThat(all(store.records())).hasSize(1);
         }
     }
@@ -197,7 +197,7 @@ final class RocksStoreTest {
         String search = "grep -rl Qx7Zk2Wp9Jv . || true";
         try (RocksStore purged = RocksStore.open(own)) {
             purged.commit(new OrderedStore.Batch().put(key, value));
-            purged.replaceAll(sink -> sink.put(key, value));
+            replaceAll(purged, sink -> sink.put(key, value));
             purged.commit(new OrderedStore.Batch().delete(key));
             assertThat(Shell.in(own, search)).contains("generation-1", "generation-2");
 
@@ -205,5 +205,9 @@ final class RocksStoreTest {
 
             assertThat(Shell.in(own, search)).isEmpty();
         }
+    }
+
+    private static void replaceAll(OrderedStore store, OrderedStore.Source source) throws IOException {
+        store.prepareReplacement(source).run();
     }
 }

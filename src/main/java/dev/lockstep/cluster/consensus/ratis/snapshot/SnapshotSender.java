@@ -1,9 +1,9 @@
 package dev.lockstep.cluster.consensus.ratis.snapshot;
 
+import dev.lockstep.cluster.consensus.transport.RatisInternals;
 import dev.lockstep.cluster.link.NetworkLink;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.UUID;
@@ -132,19 +132,11 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
         };
     }
 
-    /// Returns the Raft connection to the follower. Ratis has no public method for this, so the field is read by
-    /// reflection.
+    /// Returns the Raft connection to the follower.
     private RaftServerProtocolServiceStub connection() throws IOException {
         PeerProxyMap<?> connections = sender.getServerRpc().getProxies();
         Object client = connections.getProxy(sender.getFollowerId());
-        try {
-            Field stub = client.getClass().getDeclaredField("asyncStub");
-            stub.setAccessible(true);
-            return (RaftServerProtocolServiceStub) stub.get(client);
-        } catch (ReflectiveOperationException another) {
-            throw new IllegalStateException(
-                    "unsupported Ratis version: an internal field or method is not accessible", another);
-        }
+        return (RaftServerProtocolServiceStub) RatisInternals.get(client, "asyncStub");
     }
 
     @Override

@@ -12,8 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.util.regex.Matcher;
-import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -49,22 +47,6 @@ public final class SnapshotWriter {
     public SnapshotWriter(ReplicatedState state, SimpleStateMachineStorage storage) {
         this.state = state;
         this.storage = storage;
-    }
-
-    /// @param directory the directory that contains the snapshots, which does not have to exist
-    /// @return the log index of the newest snapshot, or -1 if there is none
-    public static long lastIndex(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return -1;
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(
-                            file.getFileName().toString()))
-                    .filter(Matcher::matches)
-                    .mapToLong(matcher -> Long.parseLong(matcher.group(2)))
-                    .max()
-                    .orElse(-1);
-        }
     }
 
     public synchronized boolean isWriting() {

@@ -1,9 +1,11 @@
 package dev.lockstep.cluster.consensus.ratis.storage;
 
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
+import dev.lockstep.cluster.consensus.transport.RatisInternals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -93,27 +95,20 @@ public final class LostEntries {
     }
 
     /// Pauses or resumes elections. The public Ratis method works only on a running server, so the internal
-    /// method is called by reflection, as in [ReplayedSegments].
+    /// method is called by reflection.
     private static void pauseElections(RaftServer.Division division, boolean isPaused) {
-        try {
-            Object role =
-                    ReplayedSegments.method(division.getClass(), "getRole").invoke(division);
-            ReplayedSegments.method(role.getClass(), "setLeaderElectionPause", boolean.class)
-                    .invoke(role, isPaused);
-            // If this node is a candidate, it is reset to a follower. A candidate would ignore a pause and
-            // continue its election, and would not start a new election after a resume.
-            if (division.getInfo().getCurrentRole() == RaftPeerRole.CANDIDATE) {
-                ReplayedSegments.method(
-                                division.getClass(),
-                                "changeToFollowerAndPersistMetadata",
-                                long.class,
-                                boolean.class,
-                                Object.class)
-                        .invoke(division, division.getInfo().getCurrentTerm(), false, "lost entries");
-            }
-        } catch (ReflectiveOperationException another) {
-            throw new IllegalStateException(
-                    "unsupported Ratis version: an internal field or method is not accessible", another);
+        Object role = RatisInternals.call(division, "getRole");
+        RatisInternals.call(role, "setLeaderElectionPause", List.of(boolean.class), isPaused);
+        // If this node is a candidate, it is reset to a follower. A candidate would ignore a pause and
+        // continue its election, and would not start a new election after a resume.
+        if (division.getInfo().getCurrentRole() == RaftPeerRole.CANDIDATE) {
+            RatisInternals.call(
+                    division,
+                    "changeToFollowerAndPersistMetadata",
+                    List.of(long.class, boolean.class, Object.class),
+                    division.getInfo().getCurrentTerm(),
+                    false,
+                    "lost entries");
         }
     }
 

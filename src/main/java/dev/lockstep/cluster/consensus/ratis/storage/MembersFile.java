@@ -3,7 +3,6 @@ package dev.lockstep.cluster.consensus.ratis.storage;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.LostStore;
 import dev.lockstep.base.model.Member;
-import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotWriter;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
 import dev.lockstep.disk.state.DurableFiles;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.ProtoUtils;
@@ -125,8 +125,9 @@ public record MembersFile(Path directory) {
     /// Snapshots are included because the leader may have sent one just before the process exited.
     public long lastIndex() throws IOException {
         Path current = directory.resolve("current");
-        long lastIndex =
-                Math.max(ReplayedSegments.lastIndex(current), SnapshotWriter.lastIndex(directory.resolve("sm")));
+        long snapshotIndex =
+                ReplayedSegments.lastIndex(directory.resolve("sm"), SimpleStateMachineStorage.SNAPSHOT_REGEX, 2);
+        long lastIndex = Math.max(ReplayedSegments.lastIndex(current), snapshotIndex);
         for (OpenSegment segment : OpenSegment.in(current)) {
             lastIndex = Math.max(lastIndex, segment.lastIndex());
         }

@@ -170,11 +170,6 @@ public record OpenSegment(Path file) {
     }
 
     private static boolean isZero(byte[] bytes, int sector) {
-        for (int i = 0; i < SECTOR_BYTES; i++) {
-            if (bytes[sector + i] != 0) {
-                return false;
-            }
-        }
-        return true;
+        return Arrays.equals(bytes, sector, sector + SECTOR_BYTES, new byte[SECTOR_BYTES], 0, SECTOR_BYTES);
     }
 }

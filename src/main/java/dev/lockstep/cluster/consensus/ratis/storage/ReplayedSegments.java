@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.consensus.ratis.storage;
 
+import dev.lockstep.cluster.consensus.transport.RatisInternals;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -16,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// into memory. Ratis frees none of these segments until it closes a new segment, so replaying a long log would
 /// fill the heap.
 ///
-/// Ratis has no public method for this, so the internal method of the bundled Ratis version is called by
-/// reflection. Only the thread that applies log entries uses this class.
+/// Only the thread that applies log entries uses this class.
 public final class ReplayedSegments {
     private static final Pattern CLOSED = Pattern.compile("log_\\d+-(\\d+)");
     private static final long DROPPED_EACH_BYTES = 4 << 20;
@@ -38,33 +38,27 @@ public final class ReplayedSegments {
     ///     directory does not have to exist
     /// @return the last log index in a closed segment, or -1 if there is none
     public static long lastIndex(Path current) throws IOException {
-        if (!Files.isDirectory(current)) {
+        return lastIndex(current, CLOSED, 1);
+    }
+
+    /// Returns the highest number that a group of `name` matches in the file names, or -1 if there is none.
+    static long lastIndex(Path directory, Pattern name, int group) throws IOException {
+        if (!Files.isDirectory(directory)) {
             return -1;
         }
-        try (Stream<Path> files = Files.list(current)) {
-            return files.map(file -> CLOSED.matcher(file.getFileName().toString()))
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> name.matcher(file.getFileName().toString()))
                     .filter(Matcher::matches)
-                    .mapToLong(matcher -> Long.parseLong(matcher.group(1)))
+                    .mapToLong(matcher -> Long.parseLong(matcher.group(group)))
                     .max()
                     .orElse(-1);
         }
     }
 
     public static ReplayedSegments of(RaftLog log, long lastIndex) {
-        try {
-            Object cache = method(log.getClass(), "getRaftLogCache").invoke(log);
-            Method evict = method(cache.getClass(), "evictCache", long[].class, long.class, long.class);
-            return new ReplayedSegments(cache, evict, lastIndex);
-        } catch (ReflectiveOperationException another) {
-            throw new IllegalStateException(
-                    "unsupported Ratis version: an internal field or method is not accessible", another);
-        }
-    }
-
-    public static Method method(Class<?> type, String name, Class<?>... parameters) throws NoSuchMethodException {
-        Method method = type.getDeclaredMethod(name, parameters);
-        method.setAccessible(true);
-        return method;
+        Object cache = RatisInternals.call(log, "getRaftLogCache");
+        Method evict = RatisInternals.method(cache, "evictCache", long[].class, long.class, long.class);
+        return new ReplayedSegments(cache, evict, lastIndex);
     }
 
     /// Called after each applied entry.

@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.consensus.ratis.storage;
 
+import dev.lockstep.cluster.consensus.transport.RatisInternals;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -11,21 +12,14 @@ import org.apache.ratis.server.protocol.TermIndex;
 /// each such entry in memory until it is applied, although it could read the entry from the log. The heap would
 /// therefore fill up if small files arrive faster than the node can write them to the folder.
 ///
-/// Ratis has no public method to drop the entries, so the internal method is called by reflection, as in
-/// [ReplayedSegments]. Thread-safe.
+/// Thread-safe.
 public final class UnappliedEntries {
     private final Object transactions;
     private final Method remove;
 
     public UnappliedEntries(RaftServer.Division division) {
-        try {
-            this.transactions = ReplayedSegments.method(division.getClass(), "getTransactionManager")
-                    .invoke(division);
-            this.remove = ReplayedSegments.method(transactions.getClass(), "remove", TermIndex.class);
-        } catch (ReflectiveOperationException another) {
-            throw new IllegalStateException(
-                    "unsupported Ratis version: an internal field or method is not accessible", another);
-        }
+        this.transactions = RatisInternals.call(division, "getTransactionManager");
+        this.remove = RatisInternals.method(transactions, "remove", TermIndex.class);
     }
 
     /// Drops entries from memory.

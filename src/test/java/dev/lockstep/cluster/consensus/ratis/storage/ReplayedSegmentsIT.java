@@ -7,6 +7,7 @@ import dev.lockstep.base.model.Member;
 import dev.lockstep.cluster.consensus.ConsensusStatus;
 import dev.lockstep.cluster.consensus.ratis.RatisCluster;
 import dev.lockstep.cluster.consensus.ratis.RatisConsensus;
+import dev.lockstep.cluster.consensus.transport.RatisInternals;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -70,21 +71,18 @@ final class ReplayedSegmentsIT {
         }
     }
 
-    private static Set<Object> segments(RaftLog log, long lastIndex) throws ReflectiveOperationException {
-        Object cache =
-                ReplayedSegments.method(log.getClass(), "getRaftLogCache").invoke(log);
+    private static Set<Object> segments(RaftLog log, long lastIndex) {
+        Object cache = RatisInternals.call(log, "getRaftLogCache");
         Set<Object> segments = new HashSet<>();
         for (long index = log.getStartIndex(); index <= lastIndex; index++) {
-            segments.add(ReplayedSegments.method(cache.getClass(), "getSegment", long.class)
-                    .invoke(cache, index));
+            segments.add(RatisInternals.call(cache, "getSegment", List.of(long.class), index));
         }
         return segments;
     }
 
-    private static boolean isAnyCached(Set<Object> segments) throws ReflectiveOperationException {
+    private static boolean isAnyCached(Set<Object> segments) {
         for (Object segment : segments) {
-            if ((Boolean)
-                    ReplayedSegments.method(segment.getClass(), "hasCache").invoke(segment)) {
+            if ((Boolean) RatisInternals.call(segment, "hasCache")) {
                 return true;
             }
         }
