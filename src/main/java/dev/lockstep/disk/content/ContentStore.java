@@ -26,7 +26,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -412,31 +411,22 @@ public final class ContentStore {
 
     // --- reading ---
 
-    /// Returns where this node stores the file content with this digest. The search uses only file names and stat
-    /// data, and reads no file. It skips the backup copies of reverted local changes.
-    public Optional<ContentLocation> locate(Digest digest) throws IOException {
-        return inline.get(digest) != null ? Optional.of(ContentLocation.MEMORY) : locateOnDisk(digest);
+    /// Returns whether this node stores the file content with this digest. The search uses only file names and
+    /// stat data, and reads no file. It skips the backup copies of reverted local changes.
+    public boolean isStored(Digest digest) throws IOException {
+        return inline.get(digest) != null || isOnDisk(digest);
     }
 
-    /// Returns whether this node has the file content on disk. Searches the same locations as [#locate], except
+    /// Returns whether this node has the file content on disk. Searches the same locations as [#isStored], except
     /// memory.
     public boolean isOnDisk(Digest digest) throws IOException {
-        return locateOnDisk(digest).isPresent();
-    }
 
-    private Optional<ContentLocation> locateOnDisk(Digest digest) throws IOException {
         // Another thread may move the content between two of these checks. The history is checked last, because
         // contents move from the other locations into the history.
-        if (inFolder.has(digest)) {
-            return Optional.of(ContentLocation.FOLDER);
-        }
-        if (state.stat(files.stagedPath(digest)) != null) {
-            return Optional.of(ContentLocation.STAGED);
-        }
-        if (state.stat(files.historyPath(digest)) != null) {
-            return Optional.of(ContentLocation.HISTORY);
-        }
-        return prefixes.has(digest) ? Optional.of(ContentLocation.HISTORY_PREFIX) : Optional.empty();
+        return inFolder.has(digest)
+                || state.stat(files.stagedPath(digest)) != null
+                || state.stat(files.historyPath(digest)) != null
+                || prefixes.has(digest);
     }
 
     /// Opens the file content with this digest, wherever this node stores it.

@@ -26,7 +26,7 @@ public record KeptContents(ContentStore store, ContentSearch search) implements 
 
     private boolean isHere(Digest content) {
         try {
-            return store.locate(content).isPresent();
+            return store.isStored(content);
         } catch (IOException unreadable) {
             return false;
         }

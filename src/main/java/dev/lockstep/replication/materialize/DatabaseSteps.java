@@ -142,7 +142,7 @@ public record DatabaseSteps(
         if (!(by.content() instanceof Content.File image) || !mayBeDatabase(image) || !isWritable) {
             return close(item);
         }
-        if (contents.locate(image.digest()).isEmpty()) {
+        if (!contents.isStored(image.digest())) {
             return new StepResult.Missing(image, at.path(), Optional.empty());
         }
         if (!contents.images().isImage(image.digest())) {

@@ -52,7 +52,7 @@ public record NeededContents(FolderTrees trees, ContentStore contents, StepRetri
 
     private boolean isAvailable(Content.File file) {
         try {
-            return contents.locate(file.digest()).isPresent();
+            return contents.isStored(file.digest());
         } catch (IOException unreadable) {
             // Writing the file will fail with the same error, which is reported then.
             return true;

@@ -280,7 +280,7 @@ public final class LiveDatabases {
             one.writtenNanos = record.attributes().mtimeNanos();
         }
         Content.File image = one.image;
-        boolean isStored = image != null && contents.locate(image.digest()).isPresent();
+        boolean isStored = image != null && contents.isStored(image.digest());
         one.outdatedSinceNanos = one.isOutdated ? one.outdatedSinceNanos : clock.getAsLong();
         one.isOutdated = image == null || !isStored || !isProven(one, stamps, image);
         boolean isRenamed = record != null && !record.diskName().equals(found.diskName());
