@@ -62,6 +62,7 @@ final class DatabaseOracle {
                             count,
                             1 << random.nextInt(12),
                             random.nextInt(4) == 0,
+                            random.nextBoolean(),
                             random.nextInt(3) == 0 ? random.nextInt(12 * count + 9) : 0)));
             int victim = random.nextInt(1, 4);
             long faultMillis = atMillis + random.nextInt(1 << random.nextInt(6, 15));
@@ -110,9 +111,12 @@ final class DatabaseOracle {
         }
     }
 
-    void betweenOperations(SimulatedMachine machine) {
+    void betweenOperations(SimulatedMachine machine, boolean isInBackground) {
         DatabaseProgram program = programs.get(machine.number());
-        while (program != null && random.nextInt(4) == 0) {
+        if (program != null && isInBackground && random.nextInt(16) == 0) {
+            program.hurry();
+        }
+        while (program != null && random.nextBoolean()) {
             program.call();
         }
     }

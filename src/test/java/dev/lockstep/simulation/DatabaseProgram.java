@@ -54,12 +54,22 @@ final class DatabaseProgram {
 
     /// Begins the next transaction.
     void begin() {
-        if (open.isEmpty()) {
+        plan();
+        proceed();
+    }
+
+    void hurry() {
+        if (run.isEager()) {
+            plan();
+        }
+    }
+
+    private void plan() {
+        if (calls.isEmpty() && open.isEmpty()) {
             calls.add(this::connect);
-        } else {
+        } else if (calls.isEmpty()) {
             then(this::transact);
         }
-        proceed();
     }
 
     private void proceed() {

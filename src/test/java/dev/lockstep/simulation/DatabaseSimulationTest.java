@@ -89,7 +89,7 @@ final class DatabaseSimulationTest {
                 0,
                 seed,
                 List.of(
-                        at(0, new Happening.UsesDatabase(1, 20, 500, false, 70 + (int) seed)),
+                        at(0, new Happening.UsesDatabase(1, 20, 500, false, false, 70 + (int) seed)),
                         at(20_000, new Happening.Upgraded())));
     }
 
@@ -112,7 +112,7 @@ final class DatabaseSimulationTest {
     }
 
     private static Happening writes(int machine, int seconds) {
-        return new Happening.UsesDatabase(machine, seconds, 1000, false, 0);
+        return new Happening.UsesDatabase(machine, seconds, 1000, false, false, 0);
     }
 
     private void assertDatabaseIsThatOf(int machine, int copies, long seed, List<Script.Line> lines) {

@@ -182,8 +182,15 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         ///
         /// @param transactions 0 for a program that only reads
         /// @param isPerRequest whether each transaction has a connection of its own
+        /// @param isEager whether a transaction may begin early, in the middle of the node's background work
         /// @param diesAfterCalls 0 for a program that ends properly
-        record UsesDatabase(int machine, int transactions, int pauseMillis, boolean isPerRequest, int diesAfterCalls)
+        record UsesDatabase(
+                int machine,
+                int transactions,
+                int pauseMillis,
+                boolean isPerRequest,
+                boolean isEager,
+                int diesAfterCalls)
                 implements Happening {}
 
         /// An administrator's command. If a script contains a command, the nodes also run their

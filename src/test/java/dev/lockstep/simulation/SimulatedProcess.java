@@ -448,7 +448,7 @@ final class SimulatedProcess implements DiskProcess {
             throw new ProcessKilled(this);
         }
         machine.user().actBetweenOperations();
-        simulation.databases().ifPresent(all -> all.betweenOperations(machine));
+        simulation.databases().ifPresent(all -> all.betweenOperations(machine, isReading));
         ledger().goesOn(machine);
         operations++;
         if (operations > diesAtOperation) {

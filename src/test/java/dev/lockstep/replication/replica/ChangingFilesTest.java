@@ -274,7 +274,7 @@ final class ChangingFilesTest {
             solo.wallClock = InstantSource.fixed(
                     Files.getLastModifiedTime(image).toInstant().plusMillis(50));
             solo.replica().hint(new Hint.Dirty(IMAGE, Hint.Cause.CLOSED));
-            solo.pass(Duration.ofMillis(100));
+            solo.pass(Duration.ofSeconds(3));
 
             assertThat(solo.entry("vm/disk.raw").content()).isEqualTo(SoloFolder.file("\0".repeat(100)));
         }

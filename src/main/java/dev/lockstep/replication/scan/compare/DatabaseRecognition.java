@@ -9,6 +9,7 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.sqlite.CompanionFile;
 import dev.lockstep.disk.sqlite.DatabaseFiles;
+import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.io.IOException;
 import java.util.List;
@@ -85,6 +86,23 @@ public record DatabaseRecognition(ObservedFolder folder, BooleanSupplier isAgree
                     && (part.equals(path) || now.mtimeNanos() != now.ctimeNanos());
         }
         return isReceived;
+    }
+
+    /// Returns the name under which programs use a database. The companions are beside only one of its hard
+    /// links.
+    RelativePath usedName(RelativePath path, Item file) throws IOException {
+        for (IndexRecord link :
+                file.stamp().links() > 1 ? folder.index().names(file.inode()) : List.<IndexRecord>of()) {
+            RelativePath other = folder.index().path(link);
+            Stamp now = other == null ? null : folder.stat(other);
+            if (other != null
+                    && now != null
+                    && now.isSameInode(file.stamp())
+                    && !filesAt(other).companions().isEmpty()) {
+                return other;
+            }
+        }
+        return path;
     }
 
     public boolean isEnabled(RelativePath database) {

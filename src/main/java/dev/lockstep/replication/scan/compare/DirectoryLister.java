@@ -201,7 +201,7 @@ public record DirectoryLister(
 
     private boolean mayDiffer(RelativePath path, @Nullable IndexRecord record, @Nullable Stamp stamp) {
         return record == null
-                ? !rules.isIgnored(path, false)
+                ? !rules.isIgnored(path, false) || CompanionFile.of(path.name()) != null
                 : stamp == null
                         || observation.isMissing(record.inode())
                         || !isSame(record, stamp)

@@ -302,8 +302,8 @@ public final class FolderScanner {
         }
         if (stamp == null
                 || stamp.kind() == Kind.SPECIAL
-                || isLeftOut(path, diskName, stamp)
-                || (stamp.kind() == Kind.FILE && databases.isLocalCompanion(path))) {
+                || (stamp.kind() == Kind.FILE && databases.isLocalCompanion(path))
+                || isLeftOut(path, diskName, stamp)) {
             Item before = observation.at(diskName);
             if (before != null) {
                 observation.miss(before.inode());

@@ -263,13 +263,13 @@ public final class LiveDatabases {
     ///
     /// @param found the file as it is now, unread
     ScanResult compare(RelativePath path, Item found) throws IOException {
-        Database one = at(path, found.stamp());
+        Database one = at(recognition.usedName(path, found), found.stamp());
         if (one.isBusy
                 && notes.of(one.file).placing() != 0
                 && folder.observation().at(found.diskName()) != null) {
             return new ScanResult.Database(one.satisfied < one.demanded);
         }
-        DatabaseFiles files = recognition.filesAt(path);
+        DatabaseFiles files = recognition.filesAt(one.path);
         DatabaseFiles.Stamps stamps = files.stamps();
         IndexRecord record = folder.index().record(found.inode());
         if (one.image == null
