@@ -31,7 +31,6 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group, 
         this(mode, mtimeNanos, "", "");
     }
 
-    /// Creates attributes without extended attributes.
     public Attributes(int mode, long mtimeNanos, String owner, String group) {
         this(mode, mtimeNanos, owner, group, ExtendedAttributes.NONE);
     }
@@ -57,7 +56,6 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group, 
         return mode & DIRECTORY_BITS;
     }
 
-    /// Returns a copy in which the setgid and sticky bits ([#DIRECTORY_BITS]) are replaced by `bits`.
     public Attributes withDirectoryBits(int bits) {
         return bits == directoryBits()
                 ? this
@@ -75,7 +73,6 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group, 
                 extended.changed(before.extended(), now.extended()));
     }
 
-    /// Whether the text is empty or a valid name of a user or group.
     public static boolean isName(String text) {
         boolean isName = text.length() <= NAME_CHARS_MAX;
         for (int i = 0; isName && i < text.length(); i++) {

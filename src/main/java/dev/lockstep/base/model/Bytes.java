@@ -47,7 +47,6 @@ public final class Bytes implements Comparable<Bytes> {
         return array.length;
     }
 
-    /// Estimates the heap bytes of this object.
     public int heapBytes() {
         return 48 + array.length;
     }

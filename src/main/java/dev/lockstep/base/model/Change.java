@@ -11,7 +11,6 @@ import java.util.Set;
 /// comparing the folder with the catalog (the cluster's list of files). The node then proposes the change to the
 /// cluster.
 public sealed interface Change {
-    /// Returns the first nested change if this is a [Conditional], and this change otherwise.
     default Change first() {
         return this instanceof Conditional(var _, List<Change> changes) ? changes.getFirst() : this;
     }
@@ -210,7 +209,6 @@ public sealed interface Change {
             this(entry, mode, mtimeNanos, owner, group, Optional.empty());
         }
 
-        /// Returns the change that turns the attributes `before` into the attributes `now`.
         public static SetAttributes between(EntryId entry, Attributes before, Attributes now) {
             return new SetAttributes(
                     entry,
@@ -222,7 +220,6 @@ public sealed interface Change {
                             .filter(edit -> !edit.before().equals(edit.now())));
         }
 
-        /// Returns the result of applying this change to the attributes `before`.
         public Attributes on(Attributes before) {
             return new Attributes(
                     mode.orElse(before.mode()),

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 public record Name(Bytes bytes) implements Comparable<Name> {
     public static final int BYTES_MAX = 255;
 
-    /// @throws IllegalArgumentException if the name is not valid on Linux, or is `.` or `..`
     public Name {
         if (!isValid(bytes)) {
             throw new IllegalArgumentException("not a valid file name: " + Escaped.of(bytes));
@@ -36,12 +35,10 @@ public record Name(Bytes bytes) implements Comparable<Name> {
         return !isDot && !isDotDot;
     }
 
-    /// Estimates the heap bytes of this name.
     public int heapBytes() {
         return 16 + bytes.heapBytes();
     }
 
-    /// Whether the bytes are well-formed UTF-8.
     public boolean isUtf8() {
         try {
             StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.unsafeArray()));

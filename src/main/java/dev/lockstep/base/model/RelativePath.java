@@ -84,7 +84,6 @@ public final class RelativePath implements Comparable<RelativePath> {
         return common.append(names().subList(common.depth, depth));
     }
 
-    /// Returns the longest path with which both this path and `other` start.
     public RelativePath commonAncestor(RelativePath other) {
         RelativePath common = other.ancestor(depth);
         for (RelativePath own = ancestor(other.depth); !own.equals(common); own = own.parent()) {
@@ -102,7 +101,6 @@ public final class RelativePath implements Comparable<RelativePath> {
         return at;
     }
 
-    /// Appends the names of another path.
     public RelativePath resolve(RelativePath below) {
         return append(below.names());
     }
@@ -123,7 +121,6 @@ public final class RelativePath implements Comparable<RelativePath> {
         return depth;
     }
 
-    /// @throws IllegalStateException if this path is the root
     public RelativePath parent() {
         if (parent == null) {
             throw new IllegalStateException("the root path has no parent");
@@ -131,7 +128,6 @@ public final class RelativePath implements Comparable<RelativePath> {
         return parent;
     }
 
-    /// @throws IllegalStateException if this path is the root
     public Name name() {
         if (name == null) {
             throw new IllegalStateException("the root path has no name");

@@ -160,10 +160,8 @@ public final class Catalog implements AutoCloseable {
         /// @return empty if the path does not exist or is the root. The root has no entry
         Optional<Entry> find(RelativePath path);
 
-        /// Returns the number of entries.
         long entries();
 
-        /// Returns the total size of all files.
         long fileBytes();
 
         /// Returns the [TreeDigest] of all entries.
@@ -285,7 +283,6 @@ public final class Catalog implements AutoCloseable {
         /// visitor also receives the position of each record: its log index and its number within the commit.
         void scanJournal(long after, BiPredicate<Revision, JournalLine> visitor);
 
-        /// Returns the number of records in the journal.
         long journalLines();
 
         /// Returns the log index from which the journal is complete. Every later change has a journal record,

@@ -18,7 +18,6 @@ public record CredentialTable(OrderedStore.Records records) {
         return Optional.ofNullable(records.get(key(secret))).map(ClusterCredential::decode);
     }
 
-    /// Returns all credentials by name.
     public SortedMap<String, ClusterCredential> all() {
         SortedMap<String, ClusterCredential> all = new TreeMap<>();
         records.forEach(Keys.first(Keys.CREDENTIAL), Keys.after(Keys.CREDENTIAL), (_, stored) -> {

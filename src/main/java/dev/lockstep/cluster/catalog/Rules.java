@@ -458,8 +458,6 @@ final class Rules {
         names.put(entry, catalogName, entry.isConflictCopy() && name.equals(entry.name()));
     }
 
-    /// Returns whether the chain of parent directories of a moved entry forms a cycle instead of ending at the
-    /// root.
     private boolean isInCycle(EntryId moved) {
         Set<EntryId> seen = new HashSet<>();
         for (Entry above = tree.entry(moved); above != null; above = tree.entry(above.parent())) {

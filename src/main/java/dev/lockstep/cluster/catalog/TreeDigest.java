@@ -25,10 +25,8 @@ public final class TreeDigest {
 
     private final byte[] sum = new byte[SUM_BYTES];
 
-    /// Starts with the digest of an empty set.
     public TreeDigest() {}
 
-    /// Starts with the digest of an existing set of entries.
     public TreeDigest(Digest digest) {
         System.arraycopy(digest.bytes().unsafeArray(), 1, sum, 0, SUM_BYTES);
     }
@@ -107,7 +105,6 @@ public final class TreeDigest {
         return toDigest().toString();
     }
 
-    /// Returns the digest of an empty tree.
     static Digest empty() {
         return new TreeDigest().toDigest();
     }

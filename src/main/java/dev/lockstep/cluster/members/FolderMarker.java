@@ -64,7 +64,6 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         }
     }
 
-    /// Returns whether the directory [#NAME] inside a folder contains state directories of nodes.
     public static boolean holdsStates(Path folder) {
         String[] names = folder.resolve(NAME).toFile().list();
         return names != null && !Set.of(FILE, STAGED, "staged", "history").containsAll(List.of(names));
@@ -134,7 +133,6 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         return text == null ? folder.isMarked() : found.find() && found.group(3).equals(store.value());
     }
 
-    /// Returns whether the state directory that this marker names still exists.
     public boolean hasState() throws IOException {
         return state.isPresent()
                 && Identity.read(state.get())
@@ -223,7 +221,6 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         }
     }
 
-    /// Returns the shell command that removes a folder's marker.
     public static String removal(Path folder) {
         Path file = file(folder);
         return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)

@@ -119,7 +119,6 @@ public final class Formats {
                 .toList();
     }
 
-    /// Returns the members that have reported a format older than `format`.
     List<Member> olderThan(int format) {
         return members.get().all().stream()
                 .filter(member -> reported.getOrDefault(member.store(), format) < format)

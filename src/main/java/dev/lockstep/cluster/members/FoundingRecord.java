@@ -31,7 +31,6 @@ public record FoundingRecord(UUID cluster, long attempt, List<Member> members) {
         return Identity.encode(cluster, members) + ATTEMPT + attempt + "\n";
     }
 
-    /// @throws IOException if the text is not a founding record
     public static FoundingRecord decode(String text) throws IOException {
         try {
             long attempt = text.lines()

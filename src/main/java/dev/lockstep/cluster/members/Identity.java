@@ -55,7 +55,6 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
         return "member " + member.node() + " " + member.store() + " " + member.address() + "\n";
     }
 
-    /// @throws IOException if the text is not a founding record
     static UUID cluster(String record) throws IOException {
         for (String line : record.lines().toList()) {
             if (line.startsWith("cluster ")) {
@@ -108,7 +107,6 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
         }
     }
 
-    /// @throws StartRefused if this identity belongs to a different node than the one in `home`
     public void requireOf(NodeHome home) throws StartRefused {
         if (!self.node().equals(home.node())) {
             throw new StartRefused("the state directory " + home.state() + " belongs to " + self.node() + ", not to "

@@ -104,7 +104,6 @@ public final class KnownMembers implements Predicate<StoreId> {
         }
     }
 
-    /// Answers a member's [#LIST] request.
     public Bytes list() {
         return Messages.encode(Wire.MembersAnswer.newBuilder()
                 .setLogIndex(consensus.members().logIndex())

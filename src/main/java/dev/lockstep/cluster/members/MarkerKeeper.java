@@ -46,7 +46,6 @@ public final class MarkerKeeper {
         }
     }
 
-    /// Restores the marker and the directories if they are missing.
     public void restore() throws IOException {
         if (isWhole() || !folder.isInPlace()) {
             return;

@@ -73,13 +73,11 @@ public final class Members implements FoundingAnswers.MemberView {
         lost.enter(this);
     }
 
-    /// Returns the voting members.
     @Override
     public List<Member> list() {
         return consensus.members().voters();
     }
 
-    /// Returns the voters that have a copy of the folder.
     public List<Member> servers() {
         return consensus.members().servers();
     }
@@ -100,7 +98,6 @@ public final class Members implements FoundingAnswers.MemberView {
         return consensus.members().readers();
     }
 
-    /// Returns the members that have a copy of the folder: the servers and the readers.
     public List<Member> withFolder() {
         MemberList now = consensus.members();
         return now.all().stream()
@@ -129,7 +126,6 @@ public final class Members implements FoundingAnswers.MemberView {
         return stores;
     }
 
-    /// Returns the object that tracks which formats of log commands all members can read.
     public Formats formats() {
         return formats;
     }

@@ -14,7 +14,6 @@ import java.util.Optional;
 /// Determines the address at which the other servers can reach this server, without sending any packets.
 public final class OwnAddress {
     public static final int PORT = 8001;
-    /// An example address for use in error messages.
     public static final Address EXAMPLE = new Address("10.0.0.1", PORT);
     /// Addresses that are reserved for documentation (RFC 5737, RFC 3849). The kernel routes them like any
     /// internet address, so looking up the route to one of them yields the default route.
@@ -93,7 +92,6 @@ public final class OwnAddress {
         return new Address(address.isLinkLocalAddress() ? host : host.replaceFirst("%.*", ""), PORT);
     }
 
-    /// Returns the wildcard address, which covers all addresses of this machine.
     public static Address everywhere(int port) {
         return new Address("0.0.0.0", port);
     }

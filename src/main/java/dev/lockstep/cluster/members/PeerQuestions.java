@@ -63,7 +63,6 @@ public final class PeerQuestions {
         }
     }
 
-    /// Returns whether a member reports that it has no uncommitted changes.
     public boolean hasCommittedAll(NodeId peer, Duration timeout) throws IOException, InterruptedException {
         Wire.NodeReport report = report(peer, timeout);
         return report.getPending() == 0 && !report.getIsFindingMore();

@@ -86,7 +86,6 @@ public final class VoterSlots {
         return Optional.of(ROUND);
     }
 
-    /// Answers a reader's [#ASK] request by promoting the reader to a voter.
     public Bytes answer(StoreId caller) throws IOException {
         try {
             var _ = Futures.await(give(caller), CHANGE_TIMEOUT);

@@ -93,7 +93,6 @@ public final class SecureStream implements Stream {
         }
     }
 
-    /// Runs the pending tasks of the TLS engine, and sends its pending handshake messages.
     private void answer() throws IOException {
         while (true) {
             switch (engine.getHandshakeStatus()) {

@@ -168,7 +168,6 @@ public final class ContentStore {
         files.remember(digest, state.stat(files.stagedPath(digest)));
     }
 
-    /// Writes the bytes to a new temporary file and returns its path. If the write fails, the file is removed.
     private RelativePath writePart(Digest digest, Bytes content) throws IOException {
         RelativePath part = files.partPath(digest);
         try (FileHandle file = state.createExclusive(part, 0600)) {
@@ -264,7 +263,6 @@ public final class ContentStore {
         }
     }
 
-    /// Sets the callback that frees disk space when a file does not fit on the disk.
     public void setReclaimer(AvailableSpace.Reclaimer maker) {
         reservations.setReclaimer(maker);
     }
@@ -352,7 +350,6 @@ public final class ContentStore {
 
     // --- history ---
 
-    /// Writes the content of a small file to the history, unless the history already has that content.
     public void keepHistory(Digest digest, Bytes content) throws IOException {
         if (state.stat(files.historyPath(digest)) != null) {
             return;

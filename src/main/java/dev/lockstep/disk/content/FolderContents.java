@@ -180,13 +180,11 @@ public final class FolderContents {
         return Optional.ofNullable(proposed.get(digest)).map(own -> own.stamp().attributes());
     }
 
-    /// Returns whether, according to the folder index, the file at this path has this digest.
     public boolean isAt(RelativePath path, Digest digest) {
         return index.byContent(digest, CANDIDATES_MAX).stream()
                 .anyMatch(held -> path.equals(index.path(held)) && !isLiveDatabase(held));
     }
 
-    /// Returns whether, according to the folder index, the local file of this catalog entry has this content.
     public boolean isRecorded(EntryId entry, Content content) {
         IndexRecord record = index.main(entry);
         return record != null && record.content().equals(content);

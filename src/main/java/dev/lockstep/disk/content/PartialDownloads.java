@@ -31,7 +31,6 @@ public record PartialDownloads(FolderRoot state, RelativePath staged) {
         state.rename(path(digest), state, part, RenameMode.REPLACE);
     }
 
-    /// Returns the digests of all partially downloaded files.
     public List<Digest> list() throws IOException {
         List<Digest> begun = new ArrayList<>();
         state.forEachItem(staged, item -> {
@@ -42,7 +41,6 @@ public record PartialDownloads(FolderRoot state, RelativePath staged) {
         return begun;
     }
 
-    /// Removes a partial download, for example because the file is complete or no longer needed.
     public void drop(Digest digest) throws IOException {
         state.unlinkIfThere(path(digest));
     }

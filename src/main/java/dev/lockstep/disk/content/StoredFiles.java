@@ -146,12 +146,10 @@ public final class StoredFiles {
         }
     }
 
-    /// Returns the digests of up to `limit` files in the staging directory or the history.
     public List<Digest> some(int limit) throws IOException {
         return contents(List.of(staged, history), limit);
     }
 
-    /// Returns the digests of up to `limit` files in the staging directory.
     public List<Digest> someStaged(int limit) throws IOException {
         return contents(List.of(staged), limit);
     }

@@ -32,7 +32,6 @@ public final class FolderException extends IOException {
         return errno;
     }
 
-    /// Throws this exception again, unless it has one of the reasons that the caller handles.
     public void rethrowUnless(Errno... handled) throws FolderException {
         if (!List.of(handled).contains(errno)) {
             throw this;

@@ -90,7 +90,6 @@ public interface FolderRoot extends AutoCloseable {
         return file != null && file.kind() == Kind.FILE;
     }
 
-    /// Returns the disks that are mounted on directories inside this folder.
     default MountedDisks disks() {
         return MountedDisks.none();
     }
@@ -174,7 +173,6 @@ public interface FolderRoot extends AutoCloseable {
     /// @throws FolderException [Errno#UNSUPPORTED] if the entry is not a symlink
     Bytes readlink(RelativePath path) throws FolderException;
 
-    /// Returns the free space of the file system that contains the root.
     FreeSpace freeSpace() throws FolderException;
 
     /// Opens a regular file for reading. FIFOs, sockets and devices are detected without opening them.
@@ -216,7 +214,6 @@ public interface FolderRoot extends AutoCloseable {
     /// @throws FolderException [Errno#IS_DIRECTORY]
     void unlink(RelativePath path) throws FolderException;
 
-    /// Like [#unlink], but does nothing if the entry does not exist.
     default void unlinkIfThere(RelativePath path) throws FolderException {
         try {
             unlink(path);

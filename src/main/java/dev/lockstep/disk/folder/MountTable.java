@@ -37,7 +37,6 @@ final class MountTable {
         return hasChanged;
     }
 
-    /// The mount points below the folder.
     List<RelativePath> points() {
         return mounted().stream().map(Mounted::point).distinct().toList();
     }

@@ -30,7 +30,6 @@ public final class MountedDisks {
 
     private final @Nullable DiskNumbers numbers;
     private final @Nullable MountTable table;
-    /// The root directories of the known disks.
     private final Set<RelativePath> tops = ConcurrentHashMap.newKeySet();
     /// The newly found disks that [#takeNew] has not returned yet.
     private final Queue<RelativePath> found = new ConcurrentLinkedQueue<>();
@@ -256,7 +255,6 @@ public final class MountedDisks {
         return errno == Errno.PERMISSION || errno == Errno.DEVICE_FAILED || NativeFolderRoot.isAbsence(errno);
     }
 
-    /// Removes empty staging directories.
     public void tidy(FolderRoot root) {
         used.removeIf(hidden -> {
             try {

@@ -29,7 +29,6 @@ final class Statx {
 
     private Statx() {}
 
-    /// Reads the stat data of `path` into [Scratch#struct()].
     static int read(Scratch scratch, int directory, long path) {
         return read(scratch, directory, path, NO_FOLLOW);
     }
@@ -45,7 +44,6 @@ final class Statx {
         return (int) NativeCalls.call(scratch, SystemCall.STATX, directory, path, flags, ASKED, struct, 0);
     }
 
-    /// Reads the stat data of an open file or directory, and converts it.
     static <T> T of(Descriptor open, Function<MemorySegment, T> conversion) throws FolderException {
         return open.use((scratch, number) -> {
             NativeFolderRoot.require(readOpen(scratch, number), "stat", open);

@@ -4,7 +4,6 @@ import dev.lockstep.base.model.RelativePath;
 
 /// Decides which paths are ignored. Lockstep never replicates, writes or changes an ignored path. Thread-safe.
 public interface IgnoredPaths {
-    /// Whether there are any rules.
     boolean isAny();
 
     /// @param isDirectory whether the existing or future entry is a directory; false for symlinks

@@ -153,12 +153,10 @@ public final class FolderIndex implements AutoCloseable {
         return new SyncNotes(store);
     }
 
-    /// The number of records in the folder index.
     public synchronized long entries() {
         return entries;
     }
 
-    /// The total size of all files in the folder index.
     public synchronized long fileBytes() {
         return fileBytes;
     }
@@ -252,7 +250,6 @@ public final class FolderIndex implements AutoCloseable {
         return all;
     }
 
-    /// The records of a directory's children.
     public List<IndexRecord> below(Inode directory) {
         List<IndexRecord> below = new ArrayList<>();
         below(directory, below::add);
@@ -310,7 +307,6 @@ public final class FolderIndex implements AutoCloseable {
         return inode == null ? null : readRecord(inode);
     }
 
-    /// A cursor over all records.
     public Cursor<IndexRecord> all() {
         return new Cursor<>((last, limit) -> recordsBetween(last == null ? Inode.ROOT : last.inode(), null, limit));
     }
@@ -326,7 +322,6 @@ public final class FolderIndex implements AutoCloseable {
         store.scan(prefix, visitor);
     }
 
-    /// Whether the index has a record for any child of the directory.
     public boolean holdsAny(Inode directory) {
         write();
         return store.hasAny(key(BY_DISK_NAME, directory));
@@ -344,7 +339,6 @@ public final class FolderIndex implements AutoCloseable {
         return names;
     }
 
-    /// Returns up to `limit` records of files whose content has the given digest.
     public List<IndexRecord> byContent(Digest digest, int limit) {
         return found(contentPrefix(digest), limit);
     }

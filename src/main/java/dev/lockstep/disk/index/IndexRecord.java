@@ -147,7 +147,6 @@ public record IndexRecord(
         return 31 * inode.hashCode() + diskName.hashCode();
     }
 
-    /// Estimates the heap bytes of this record.
     int heapBytes() {
         return 416 + variableHeapBytes(diskName, content, attributes);
     }

@@ -44,7 +44,6 @@ public interface IndexStore extends AutoCloseable {
         return isFound[0];
     }
 
-    /// Removes all records whose key begins with `prefix`.
     default void clear(byte[] prefix) {
         List<Write> removals = new ArrayList<>();
         scan(prefix, (key, _) -> removals.add(new Write(key, null)));

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 ///     immediately reuses the directory's inode number gets a different identity
 /// @param name a hash of the name if the file has several hard links, and 0 otherwise
 public record Inode(long device, long number, long birthNanos, long name) implements Comparable<Inode> {
-    /// The root directory of the folder.
     public static final Inode ROOT = new Inode(0, 0, 0, 0);
     /// A pseudo-inode that represents the staging directory. Older releases parked a renamed file in that
     /// directory while another file still had the new name.

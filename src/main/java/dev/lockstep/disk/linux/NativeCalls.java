@@ -95,7 +95,6 @@ public final class NativeCalls {
         setDisposition(number, SIG_IGN);
     }
 
-    /// Restores the default action of a signal.
     public static void resetSignal(int number) {
         setDisposition(number, SIG_DFL);
     }

@@ -85,7 +85,6 @@ public final class LocalUsers {
         return user == 0 ? "root" : name.isEmpty() ? "user " + user : name;
     }
 
-    /// Formats a replicated owner for display.
     public static String shown(String owner) {
         if (owner.equals(Accounts.ROOT_NUMBER)) {
             return Owners.ROOT;

@@ -180,7 +180,6 @@ public final class Owners {
                 .filter(_ -> AccessLists.in(listed).equals(numbered));
     }
 
-    /// Whether the owner, the group, and all users and groups in the access control lists are numeric ids.
     public static boolean hasNumbersOnly(Attributes agreed) {
         return Accounts.isNumber(agreed.owner())
                 && Accounts.isNumber(AccessLists.groupIn(agreed.group()))

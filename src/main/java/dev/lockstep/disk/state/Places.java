@@ -44,7 +44,6 @@ public record Places(Path fstab) {
         }
     }
 
-    /// Returns the bind mounts that `lockstep place` has added to one folder.
     public List<Mount> of(Path folder) {
         return all().stream().filter(place -> isIn(folder, place)).toList();
     }

@@ -26,7 +26,6 @@ public record PortHolder(Machine machine) {
         }
     }
 
-    /// Builds the message that tells the administrator why an address could not be bound.
     private String inUse(PortPurpose purpose, Address address, IOException failure) {
         if (String.valueOf(failure.getMessage()).contains("Cannot assign requested address")) {
             return address.host() + " is not an address of this machine: use an address that `ip address` shows"

@@ -76,7 +76,6 @@ public record Conflicts(Catalog catalog, Edits edits) {
                 file.map(entry -> FolderHistory.sizeBytes(entry.content())).orElse(null));
     }
 
-    /// Returns the path of the original file of a conflict copy.
     private static RelativePath wanted(RelativePath copy) {
         return copy.parent().child(name(ConflictMark.wanted(copy.name())));
     }

@@ -151,7 +151,6 @@ public final class Edits {
         return new Intent.Settled(new WriteResult.Refused(reason));
     }
 
-    /// Reads this node's catalog, see [Catalog#walk].
     <R> R read(Function<Catalog.View, R> reader) {
         return catalog.walk(reader);
     }

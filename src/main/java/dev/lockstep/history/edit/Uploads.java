@@ -49,7 +49,6 @@ public final class Uploads {
         return upload == null ? 0 : upload.receivedBytes();
     }
 
-    /// Discards the received part of an upload, if there is any.
     public void cancel(String name) {
         Upload upload = named.get(name);
         if (upload != null) {

@@ -153,7 +153,6 @@ public record Eraser(NodeId self, Catalog catalog, Consensus consensus, Members 
                 .findFirst();
     }
 
-    /// Returns the members that have not finished all erasures.
     public List<NodeId> unfinished() {
         ErasureProgress progress = catalog.read(Catalog.View::erasureProgress);
         return members.all().stream()

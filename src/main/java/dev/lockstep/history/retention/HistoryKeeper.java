@@ -84,7 +84,6 @@ public final class HistoryKeeper {
         return redundancy.knownErasure();
     }
 
-    /// Returns the component that frees disk space by pruning old file versions.
     public AvailableSpace.Reclaimer spaceReclaimer() {
         return pruner;
     }

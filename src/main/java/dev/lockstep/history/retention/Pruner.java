@@ -168,7 +168,6 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
     // --- removing ---
 
-    /// Returns whether the free space or the number of free inodes has halved since the last pruning run.
     boolean hasFreeSpaceHalved() throws IOException {
         AvailableSpace now = store.room();
         AvailableSpace before = last.room();

@@ -170,7 +170,6 @@ final class Shortfall {
         one.hasFailed = true;
     }
 
-    /// Removes a file content from the queue.
     void settle(Digest content) {
         waiting.remove(content);
     }

@@ -288,7 +288,6 @@ final class Rewind {
         }
     }
 
-    /// Returns the current path of an entry, or its earlier path if the entry does not exist.
     private RelativePath path(Catalog.View now, EntryId id) {
         RelativePath current = now.path(id);
         RelativePath earlier = current == null ? then.path(id) : current;

@@ -71,7 +71,6 @@ public record RewindPlan(
             (isDirectory ? directories : files).merge(kind, 1, Integer::sum);
         }
 
-        /// Moves a file from the count for `kind` to the count for [Fate#LOST].
         void lose(Fate kind, String path) {
             files.merge(kind, -1, Integer::sum);
             add(Fate.LOST, false);
@@ -79,7 +78,6 @@ public record RewindPlan(
             list(Fate.LOST, () -> path);
         }
 
-        /// Adds a file to the requested page, if it belongs there.
         void list(Fate kind, Supplier<String> path) {
             if (page != null
                     && page.kind() == kind

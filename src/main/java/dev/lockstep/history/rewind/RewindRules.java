@@ -277,7 +277,6 @@ final class RewindRules {
         return isAlike(entry, seen) && (isAt(entry, seen.parent(), seen.name()) || isAside(entry));
     }
 
-    /// Returns whether restoring the older state would leave the entry as it is.
     static boolean isAlike(Entry entry, Entry older) {
         return entry.content().equals(older.content())
                 && entry.attributes().equals(older.attributes().restoredOver(entry.attributes()));

@@ -61,7 +61,6 @@ final class RewindSelection {
         skipped = receiver;
     }
 
-    /// @param selected receives the ids of the entries to rewind
     void select(Consumer<EntryId> selected, Needed needed) throws IOException {
         for (Cursor<Map.Entry<EntryId, Revision>> changed = past.changed(); changed.hasNext(); ) {
             Map.Entry<EntryId, Revision> one = changed.next();

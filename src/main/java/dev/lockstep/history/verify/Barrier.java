@@ -310,7 +310,6 @@ public record Barrier(
         }
     }
 
-    /// Answers a [#PLACED] request from a peer.
     public Bytes placed(Bytes request) throws InterruptedException {
         String[] words = request.toUtf8().split(" ");
         long logIndex = Long.parseLong(words[0]);

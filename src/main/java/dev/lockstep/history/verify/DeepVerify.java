@@ -53,7 +53,6 @@ public record DeepVerify(NodeId self, Scrub scrub, PeerQuestions questions, Cons
         return new DeepState(node.value(), false, 0, 0, 0, List.of(), problem, false);
     }
 
-    /// Answers a [#DEEP] request from a peer.
     public Bytes serve(Bytes request) {
         if (request.toUtf8().equals(START)) {
             scrub.start(failed);

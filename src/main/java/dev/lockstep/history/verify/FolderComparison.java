@@ -30,7 +30,6 @@ public record FolderComparison(
     /// minutes.
     private static final Duration TIME_PER_ENTRY = Duration.ofMillis(1);
 
-    /// Compares this node's folder with its catalog, and returns the result.
     public TreeState here() {
         return audit.get();
     }
@@ -88,7 +87,6 @@ public record FolderComparison(
         return new VerifyReport(compared.same() && isGood, compared.trees(), compared.unreached(), states);
     }
 
-    /// Answers a [#TREE] request from a peer.
     public Bytes tree(Bytes request) throws InterruptedException {
         String[] words = request.toUtf8().split(" ");
         boolean isScanned = barrier.scan(passTimeout());

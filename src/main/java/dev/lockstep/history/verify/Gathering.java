@@ -146,7 +146,6 @@ public final class Gathering {
         return folder.awaitCommitted(top, false, System.nanoTime() + timeout.toNanos());
     }
 
-    /// Answers a [#COMMITTED] request from a peer.
     public Bytes committed(Bytes request) throws InterruptedException {
         Order order = Order.decode(request);
         return Bytes.utf8(String.join("\n", folder.awaitCommitted(order.top(), order.rescan(), order.deadline())));
@@ -210,7 +209,6 @@ public final class Gathering {
         return peer + " has stopped answering: " + failure.getMessage();
     }
 
-    /// Sleeps before the next attempt, or returns false immediately if the deadline has passed.
     private static boolean pause(long deadline) throws InterruptedException {
         if (System.nanoTime() - deadline >= 0) {
             return false;

@@ -155,7 +155,6 @@ public final class ApiServer implements AutoCloseable {
         return new ApiServer(server, overview, events, routes, board, page, record(node, trends));
     }
 
-    /// Starts to record the node's activity, and returns the loop that takes the measurements.
     private static Periodic record(Node node, Trends trends) {
         node.listens(applied -> trends.changed(applied.touched().size()));
         Periodic measuring = Periodic.paced(

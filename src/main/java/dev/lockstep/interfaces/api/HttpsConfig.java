@@ -129,7 +129,6 @@ public record HttpsConfig(Address address, Path certificate, Path key, KeyStore 
         }
     }
 
-    /// Returns whether both configurations have the same certificate chain.
     boolean isSame(HttpsConfig other) throws KeyStoreException {
         return Arrays.equals(keys.getCertificateChain(ALIAS), other.keys.getCertificateChain(ALIAS));
     }

@@ -159,7 +159,6 @@ public final class LockstepCommand {
         return HelpTexts.addTo(line);
     }
 
-    /// Runs the command that the arguments name, and exits with its status.
     public static void run(String[] arguments) {
         EscapingStream.install();
         if (arguments.length == 0) {
@@ -178,7 +177,6 @@ public final class LockstepCommand {
         System.exit(line.execute(arguments));
     }
 
-    /// Reports an invalid command line: prints the error, a suggestion if there is one, and how to get help.
     private static int wrongUsage(CommandLine.ParameterException wrong) {
         CommandLine command = wrong.getCommandLine();
         String mistake =

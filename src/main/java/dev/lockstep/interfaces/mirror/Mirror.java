@@ -242,7 +242,6 @@ public final class Mirror {
         new ReplacedFiles(disk, state, clock.instant()).dispose().ifPresent(tell);
     }
 
-    /// Returns the log index that the copy has reached.
     public long index() {
         return state.position().index();
     }

@@ -111,7 +111,6 @@ final class TreeUpdate {
         return position;
     }
 
-    /// Returns whether the update describes the whole tree.
     boolean isComplete() {
         return vacated.contains(RelativePath.ROOT);
     }

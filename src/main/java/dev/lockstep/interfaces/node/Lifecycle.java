@@ -22,7 +22,6 @@ final class Lifecycle implements AutoCloseable {
         this.failed = failed;
     }
 
-    /// Prints a line on the terminal.
     void tell(String line) {
         tell.accept(line);
     }

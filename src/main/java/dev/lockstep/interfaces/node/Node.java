@@ -170,7 +170,6 @@ public final class Node implements AutoCloseable {
         return agreement.members();
     }
 
-    /// Returns whether this node is a voter.
     public boolean isVoter() {
         return members().list().stream().anyMatch(member -> member.node().equals(config.node()));
     }
@@ -302,7 +301,6 @@ public final class Node implements AutoCloseable {
         return StateUse.of(config.state(), config.folder());
     }
 
-    /// Returns the address at which peers reach this node.
     public Address address() {
         return config.address();
     }

@@ -129,7 +129,6 @@ record Replication(
         return life.add(replica);
     }
 
-    /// Starts to watch the folder and to process commits.
     void begin(ThisRun run, Storage storage, CatalogDriver driver) throws InterruptedException {
         watch.start();
         replica.prefer(run.terms().precedence());

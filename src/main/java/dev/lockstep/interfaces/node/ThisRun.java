@@ -27,7 +27,6 @@ record ThisRun(
         RunningTime runningTime,
         Lifecycle life) {
 
-    /// Checks the settings, the directories and the ports, and opens the state directory.
     static ThisRun begin(NodeConfig config, Lifecycle life) throws StartRefused, IOException, InterruptedException {
         Machine machine = Machine.real();
         config.check(machine);

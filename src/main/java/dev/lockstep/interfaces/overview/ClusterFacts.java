@@ -131,7 +131,6 @@ record ClusterFacts(
                         member -> member.node().equals(node) && member.report().getHasQuorum());
     }
 
-    /// Returns the highest commit index that any member reports.
     long committed() {
         return members.stream()
                 .mapToLong(member -> member.report().getCommittedIndex())

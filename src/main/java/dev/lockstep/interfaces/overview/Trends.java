@@ -75,7 +75,6 @@ public final class Trends {
         return TimeUnit.MILLISECONDS.toSeconds(clock.millis());
     }
 
-    /// Records that a commit has changed this many entries.
     public synchronized void changed(int entries) {
         changes += entries;
         recent.add(second(), entries);

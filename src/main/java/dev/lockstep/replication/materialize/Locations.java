@@ -65,7 +65,6 @@ public record Locations(Disk disk, FolderRoot folder) {
         }
     }
 
-    /// Returns whether a directory contains only special files and files with unsupported names.
     static boolean holdsUnsupportedOnly(Location directory) throws IOException {
         for (DirectoryItem item : directory.root().list(directory.path())) {
             Stamp stamp =

@@ -78,7 +78,6 @@ public record Item(
                         && stamp.mtimeNanos() == record.stamp().mtimeNanos();
     }
 
-    /// Returns an index record that describes this file as the given revision of the given entry.
     public IndexRecord record(EntryId entry, Revision revision, boolean isSpare) {
         return new IndexRecord(
                 entry,

@@ -176,12 +176,10 @@ record Trees(
         return above(diskName).getLast().equals(Inode.ROOT);
     }
 
-    /// Returns whether a file below the directory has a pending proposal.
     boolean isAboveUndecided(Inode directory) {
         return undecided.names().stream().anyMatch(name -> above(name).contains(directory));
     }
 
-    /// Returns whether an ancestor directory of the name has a pending proposal.
     boolean isBelowUndecided(DiskName diskName) {
         for (Inode directory : above(diskName)) {
             if (undecided.contains(directory)) {

@@ -138,7 +138,6 @@ record PathStates(FolderTrees trees, Scans scans, PlacementProblems problems, In
         return Optional.of(new Found(Stage.UNPLACED, cause));
     }
 
-    /// Returns the first `limit` local changes that are held back, each with the reason.
     List<Problem> held(int limit) {
         return trees.outgoing()
                 .held()

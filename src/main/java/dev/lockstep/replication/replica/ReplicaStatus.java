@@ -57,7 +57,6 @@ public record ReplicaStatus(
         unsupported = List.copyOf(unsupported);
     }
 
-    /// Returns whether no change is pending, and no problem is blocking a change.
     public boolean isSettled() {
         return pending == 0 && toPlace == 0 && isFirstScanDone && deletionsHalted == null && unreadable.isEmpty();
     }

@@ -321,7 +321,6 @@ public final class CloseOrder {
         names.scanBegins(Completion.ofEvent(eventTimeNanos, sequence));
     }
 
-    /// Records that the mode, the owner or the timestamps of the path have changed.
     void attributesChanged(RelativePath path, long sequence) {
         if (!dirty.mayBeOpen(path) && queue.get(path) == null && !closed.containsKey(path)) {
             names.attributesChanged(path, Completion.ofEvent(eventTimeNanos, sequence));

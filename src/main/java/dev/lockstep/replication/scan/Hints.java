@@ -100,7 +100,6 @@ public final class Hints {
         return taken;
     }
 
-    /// Returns whether the queue has overflowed and is dropping hints.
     synchronized boolean isFull() {
         return everything != null;
     }

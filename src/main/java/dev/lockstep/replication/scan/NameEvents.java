@@ -282,7 +282,6 @@ public final class NameEvents {
         return other.sequence() > one.sequence() ? other : one;
     }
 
-    /// Returns the ordered directories that have events.
     public Set<RelativePath> directories() {
         return Collections.unmodifiableSet(byDirectory.keySet());
     }

@@ -116,7 +116,6 @@ public final class UnscannedFiles {
         return queue.get(path) != null;
     }
 
-    /// Returns whether any file below the directory is waiting to be read.
     public boolean isAnyBelow(RelativePath directory) {
         return queue.filesBelow(directory) > 0;
     }

@@ -133,7 +133,6 @@ public final class ContentSearch {
         return voters.get().contains(node);
     }
 
-    /// Returns the subset of the nodes that currently respond.
     public Set<NodeId> answering(Collection<NodeId> nodes) {
         return questions().answering(nodes);
     }

@@ -34,7 +34,6 @@ record SourceChoice(
         SendPermits permits) {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
-    /// Returns the given nodes except this node, with the best source first.
     List<NodeId> ranked(List<NodeId> nodes) {
         return lines.bestSourceFirst(
                 nodes.stream().filter(one -> !one.equals(self)).toList());

@@ -221,7 +221,6 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return downloads.fetchTogether(contents, voters.get());
     }
 
-    /// Encodes a request that lists the digests of several files.
     static Bytes some(List<Digest> contents) {
         return Messages.encode(Wire.Has.newBuilder()
                 .addAllDigests(contents.stream()
@@ -263,7 +262,6 @@ public final class Transfer implements PeerContents, AutoCloseable {
 
     // --- serving peers ---
 
-    /// Answers a peer's request whose method name begins with [#PREFIX].
     public Bytes serve(String method, Bytes request) throws IOException {
         return calls.serve(method, request, false);
     }

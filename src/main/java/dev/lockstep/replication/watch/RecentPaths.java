@@ -49,7 +49,6 @@ public final class RecentPaths {
         }
     }
 
-    /// Returns whether any access happened at or after the given time.
     public boolean isAnySince(long nanos) {
         return !looks.isEmpty() && looks.lastEntry().getValue() - nanos >= 0;
     }

@@ -146,7 +146,6 @@ final class WatchTree {
         return node;
     }
 
-    /// Removes a watch that the kernel has dropped.
     synchronized void dropped(int watch) {
         Watched node = byWatch.remove(watch);
         if (node != null) {

@@ -33,7 +33,6 @@ public enum AttributeSelection {
         return number;
     }
 
-    /// @throws IllegalArgumentException if no selection has this number
     public static AttributeSelection of(int number) {
         return Arrays.stream(values())
                 .filter(selection -> selection.number == number)

@@ -182,7 +182,6 @@ public final class CommandCodec {
         return attributes.directoryBits() == 0 ? 1 : OWNER_NUMBERS;
     }
 
-    /// Returns the maximum number of changes that a proposal may have in the given log format.
     public static int changesMax(int format) {
         return format >= MANY_CHANGES ? Proposal.CHANGES_MAX : Proposal.GROUP_MAX;
     }

@@ -14,7 +14,6 @@ import java.util.TreeSet;
 /// A command that changes the history without changing any entry. These commands are idempotent, so duplicates do
 /// not have to be detected.
 public sealed interface HistoryCommand {
-    /// Encodes this command for the log.
     default Bytes encode() {
         return CommandCodec.encode(new Command.ChangeHistory(this));
     }

@@ -52,7 +52,6 @@ public record HistoryRecord(
             return this == DROPPED || this == UNDONE;
         }
 
-        /// Returns whether the entry was removed from the catalog.
         public boolean isEnd() {
             return this == DELETED || this == RELEASED;
         }

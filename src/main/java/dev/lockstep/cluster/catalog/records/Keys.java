@@ -23,11 +23,9 @@ public final class Keys {
     /// The key prefix of the admission records. Each record holds the id of the state directory with which a node
     /// was admitted to the cluster.
     static final byte ADMITTED = 'j';
-    /// The key prefix of the records of the `Journal`.
     public static final byte JOURNAL = 'n';
     static final byte OPERATIONS = 'o';
     static final byte LOST_STORE = 'p';
-    /// The key of the current [VoterRemoval].
     static final Bytes REMOVAL = Bytes.utf8("m");
     /// This key exists if the cluster replicates owners by numeric id.
     public static final Bytes OWNER_NUMBERS = Bytes.utf8("s");
@@ -63,13 +61,11 @@ public final class Keys {
     /// the history, such as reverted local changes.
     public static final byte LOSER = 'u';
 
-    /// The key of the [PeakSizes].
     public static final Bytes PEAKS = Bytes.utf8("g");
 
     /// The key under which `ThinnedHistory` stores the size and boundaries of the older part of the history.
     public static final Bytes THINNED = Bytes.utf8("k");
 
-    /// The key of the [ErasureProgress].
     public static final Bytes ERASURE_PROGRESS = Bytes.utf8("q");
 
     /// The key prefix of the [Erasure] records, sorted by the log index at which each erasure started.

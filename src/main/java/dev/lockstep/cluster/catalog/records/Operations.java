@@ -74,7 +74,6 @@ public record Operations(long incarnation, long lastSequence, boolean isRevocabl
         });
     }
 
-    /// Records that a proposal has taken effect, and stores its outcomes.
     public void write(OrderedStore.Batch batch, Proposal proposal, Answer given) {
         OperationId operation = proposal.operation();
         NodeId node = operation.node();

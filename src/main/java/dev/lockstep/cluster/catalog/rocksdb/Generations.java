@@ -23,7 +23,6 @@ record Generations(Path directory) {
     private static final String NEXT = "current.next";
     private static final DurableFiles FILES = new DurableFiles();
 
-    /// Creates the directory if it is missing.
     static Generations in(Path directory) throws IOException {
         Files.createDirectories(directory);
         return new Generations(directory);

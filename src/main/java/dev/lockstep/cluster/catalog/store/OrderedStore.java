@@ -24,7 +24,6 @@ public interface OrderedStore extends AutoCloseable {
         /// Visits the records from `from`, inclusive, to `to`, exclusive, in the order of their keys.
         void scan(Bytes from, Bytes to, Visitor visitor);
 
-        /// Like [#scan], but never stops early.
         default void forEach(Bytes from, Bytes to, BiConsumer<Bytes, Bytes> action) {
             scan(from, to, (key, value) -> {
                 action.accept(key, value);
@@ -76,7 +75,6 @@ public interface OrderedStore extends AutoCloseable {
         }
     }
 
-    /// Returns read access to the current records.
     Records records();
 
     /// Writes a batch atomically. The batch is not durable until [#flush], so a crash may undo the newest

@@ -267,7 +267,6 @@ public final class RatisConsensus implements Consensus {
         IdleWakeups.rest(server, started);
     }
 
-    /// Returns the reason why the Raft log stopped unexpectedly.
     private static IOException whyStopped(RaftServer.Division division) {
         return RaftMembers.isIn(division.getId(), division.getRaftConf())
                 ? new IOException("the Raft log stopped unexpectedly")

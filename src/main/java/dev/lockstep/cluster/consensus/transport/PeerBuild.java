@@ -19,7 +19,6 @@ public record PeerBuild(int protocol, int oldest, String node, String version) {
     private static final Metadata.Key<String> HEADER =
             Metadata.Key.of("lockstep-build", Metadata.ASCII_STRING_MARSHALLER);
 
-    /// Returns the version of the running program.
     public static PeerBuild own(NodeId node) {
         return new PeerBuild(PROTOCOL, OLDEST, node.value(), Build.VERSION);
     }

@@ -118,7 +118,6 @@ public final class PeerPort implements PeerCalls {
                 .build();
     }
 
-    /// Returns the address on which this port listens.
     public Address address() {
         return address;
     }
@@ -155,7 +154,6 @@ public final class PeerPort implements PeerCalls {
         return tls;
     }
 
-    /// Returns the raw byte streams that share this port.
     public PeerStreams streams() {
         return streams;
     }

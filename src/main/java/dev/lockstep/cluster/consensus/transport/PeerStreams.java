@@ -70,7 +70,6 @@ public final class PeerStreams implements AutoCloseable {
         return new NioEventLoopGroup(threads, new DefaultThreadFactory(name, true));
     }
 
-    /// Lets gRPC and the streams share one port.
     NettyServerBuilder shareOn(NettyServerBuilder builder) {
         return builder.channelFactory(() -> new SharedPort(this::accept))
                 .bossEventLoopGroup(accepting)

@@ -78,7 +78,6 @@ public final class RaftMembers {
                         member.node().equals(newcomer.node()) && !member.store().equals(newcomer.store()));
     }
 
-    /// Returns the members that have no vote after the change.
     public static List<RaftPeer> learners(Collection<RaftPeer> before, MemberChange change) {
         List<RaftPeer> after = changed(before, change, Standing.LEARNER);
         if (change.standing().isReader()) {
@@ -98,7 +97,6 @@ public final class RaftMembers {
         return WRITER_MARK.equals(peer.getDataStreamAddress());
     }
 
-    /// Returns the peers that have the given role after the change.
     private static List<RaftPeer> changed(Collection<RaftPeer> before, MemberChange change, Standing standing) {
         RaftPeer member = RaftMembers.peer(change.member());
         List<RaftPeer> after = new ArrayList<>(before);
@@ -109,7 +107,6 @@ public final class RaftMembers {
         return after;
     }
 
-    /// Returns the voters after the change, with their priorities.
     public static List<RaftPeer> voters(Collection<RaftPeer> before, MemberChange change) {
         List<RaftPeer> after = changed(before, change, Standing.VOTER);
         if (change.standing() == Standing.WITNESS) {

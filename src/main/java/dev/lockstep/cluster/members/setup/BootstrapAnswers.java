@@ -20,7 +20,6 @@ import java.util.Optional;
 public record BootstrapAnswers(Member self, Identity identity, Members members, Departure.Survey survey) {
     public static final String PREFIX = SecretCalls.PREFIX;
 
-    /// Returns the service that answers the calls whose names begin with [#PREFIX].
     public PeerCalls.Service service(Optional<Secret> secret, PeerCalls calls) {
         return secret.map(known -> new SecretCalls(self.store(), known, calls).serving(this::answer))
                 .orElse((_, _, _) -> {

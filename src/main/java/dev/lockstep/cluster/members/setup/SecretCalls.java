@@ -73,7 +73,6 @@ record SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
         }
     }
 
-    /// Returns the service that answers the calls whose names begin with [#PREFIX].
     PeerCalls.Service serving(Answers answers) {
         return (caller, method, request) -> {
             if (method.equals(KEY)) {

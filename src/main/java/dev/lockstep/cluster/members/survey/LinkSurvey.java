@@ -226,7 +226,6 @@ public final class LinkSurvey {
         return trials;
     }
 
-    /// Answers a call whose method begins with [#PREFIX].
     public Bytes serve(String method, Bytes request) throws IOException {
         if (method.equals(PeerCalls.GREETING)) {
             Wire.Greeting _ = take(request);

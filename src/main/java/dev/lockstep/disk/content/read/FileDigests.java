@@ -12,7 +12,6 @@ public final class FileDigests {
 
     private FileDigests() {}
 
-    /// Returns the digest of the first `sizeBytes` bytes of a file.
     public static Digest of(FileHandle file, long sizeBytes) throws IOException {
         MessageDigest digester = Digest.digester();
         return of(file, sizeBytes, new Fingerprints.Hashing(digester::update, () -> Digest.finish(digester)));

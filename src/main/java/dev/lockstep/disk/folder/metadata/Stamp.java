@@ -70,7 +70,6 @@ public record Stamp(
                 && isAllowedAs(other);
     }
 
-    /// Whether this stat data describes the same file as `before`, with a larger size.
     public boolean isLongerThan(Stamp before) {
         return isSameInode(before) && sizeBytes > before.sizeBytes;
     }
@@ -101,18 +100,15 @@ public record Stamp(
         return with((mode & ~Attributes.DIRECTORY_BITS) | bits, owner, group, lists, extended);
     }
 
-    /// Returns a copy with a different owner and group.
     public Stamp ownedBy(int newOwner, int newGroup) {
         return with(mode, newOwner, newGroup, lists, extended);
     }
 
-    /// Returns a copy with different permission bits and access control lists.
     public Stamp allowing(int permissions, @Nullable String newLists) {
         int kept = kind == Kind.DIRECTORY ? mode & ~Attributes.MODE_MASK : 0;
         return with(kept | permissions, owner, group, newLists, extended);
     }
 
-    /// Returns a copy with the mode, the access control lists and the extended attributes of `other`.
     public Stamp allowing(Stamp other) {
         return with(other.mode, owner, group, other.lists, other.extended);
     }
@@ -122,7 +118,6 @@ public record Stamp(
         return with(mode, owner, group, readLists, extended);
     }
 
-    /// Returns a copy with the access control lists and the extended attributes of `other`.
     public Stamp completedBy(Stamp other) {
         return having(other.lists).with(other.extended);
     }

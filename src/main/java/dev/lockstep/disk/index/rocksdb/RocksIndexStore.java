@@ -98,7 +98,6 @@ public final class RocksIndexStore implements IndexStore {
         this.db = opened;
     }
 
-    /// @throws DamagedIndex if the index is damaged
     public static RocksIndexStore open(Path directory) throws IOException {
         return new RocksIndexStore(directory, false);
     }

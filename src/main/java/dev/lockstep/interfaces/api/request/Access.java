@@ -88,7 +88,6 @@ public final class Access {
         return secret;
     }
 
-    /// Checks that a secret is well-formed, and that no credential with another name has it.
     public void requireUsable(String secret, String name) {
         if (!SECRET.matcher(secret).matches()) {
             throw new IllegalArgumentException("invalid secret; use a secret that `lockstep access add` has printed");
@@ -98,14 +97,12 @@ public final class Access {
         }
     }
 
-    /// Removes a credential, and returns whether it existed.
     public synchronized boolean remove(String name) throws IOException {
         boolean wasThere = credentials.remove(name) != null;
         write();
         return wasThere;
     }
 
-    /// Returns the role of each credential, by the name of the credential.
     public synchronized Map<String, String> list() {
         Map<String, String> roles = new TreeMap<>();
         credentials.forEach(
@@ -120,7 +117,6 @@ public final class Access {
         CheckedFile.write(files, state, FILE, text.toString());
     }
 
-    /// Returns the name and the role of the credential that has this secret.
     synchronized Optional<Person> ofSecret(String secret) {
         Digest shown = digest(secret);
         return credentials.entrySet().stream()
@@ -144,7 +140,6 @@ public final class Access {
         return person.map(allowed -> remember(sessions, allowed, SESSION_LIFE));
     }
 
-    /// Returns the person who is signed in with this session secret.
     synchronized Optional<Person> ofSession(String session) {
         return known(sessions, session);
     }

@@ -95,7 +95,6 @@ public record ApiCall(
         return RecordJson.read(body, type);
     }
 
-    /// Checks that a required field of the request body is not empty, and returns its value.
     public static String required(String name, String value) {
         if (value.isEmpty()) {
             throw new IllegalArgumentException("the request body must contain the field '" + name + "'");
@@ -121,7 +120,6 @@ public record ApiCall(
         send(response, status, bytes);
     }
 
-    /// Sends one JSON object as a line of a streamed response.
     public void line(Object value) throws IOException {
         response.getOutputStream().write(serialize(value));
         response.getOutputStream().write('\n');

@@ -62,12 +62,10 @@ public final class Clearance {
         return isGuest;
     }
 
-    /// Returns whether the sender's credential is valid for only one directory.
     public boolean isConfined() {
         return credential != null && credential.directory().isPresent();
     }
 
-    /// Returns whether a path is outside the directory to which the sender is confined.
     public boolean isOutside(RelativePath path) {
         return credential != null && !path.startsWith(credential.directory().orElse(RelativePath.ROOT));
     }
@@ -165,7 +163,6 @@ public final class Clearance {
 
     // --- other paths ---
 
-    /// Returns whether the sender may list a directory and read the attributes of its entries.
     public boolean mayList(RelativePath directory) {
         if (listed.size() == CACHED_MAX) {
             listed.clear();
@@ -191,7 +188,6 @@ public final class Clearance {
         return false;
     }
 
-    /// Returns whether the sender may read the file at a path, or the deleted file that had this path.
     public boolean mayRead(RelativePath path) {
         return may(Wish.READ, path);
     }
@@ -207,7 +203,6 @@ public final class Clearance {
                                 .isPresent());
     }
 
-    /// Returns whether the sender may see the name of an entry or of a deleted file.
     public boolean maySee(RelativePath path, boolean isDeleted) {
         return mayFind(path) && (!isDeleted || mayRead(path));
     }
@@ -227,12 +222,10 @@ public final class Clearance {
                 || (entry.isPresent() && access.entry(path).map(Entry::id).equals(entry));
     }
 
-    /// Returns whether the sender may write to a path, or create it.
     public boolean mayWrite(RelativePath path) {
         return may(Wish.WRITE, path);
     }
 
-    /// Returns whether the sender may create a file in a directory.
     public boolean mayAdd(RelativePath directory) {
         // Test the permission with a file name that is not in use.
         return may(Wish.WRITE, directory.child(Name.of("\u0001lockstep\u0001")));

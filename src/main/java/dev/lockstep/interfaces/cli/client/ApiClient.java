@@ -64,7 +64,6 @@ public final class ApiClient {
             this.revision = revision;
         }
 
-        /// Returns the body of a successful response as raw bytes.
         Bytes bytes() throws Refused {
             requireSuccess();
             return bytes;
@@ -80,14 +79,10 @@ public final class ApiClient {
             return statusCode;
         }
 
-        /// Parses the JSON body of a successful response.
-        ///
-        /// @param type the record class of the response
         public <T extends Record> T as(Class<T> type) throws IOException {
             return RecordJson.read(parse(this), type);
         }
 
-        /// Returns the body of a successful response as text, exactly as the node sent it.
         public String text() throws Refused {
             requireSuccess();
             return body;

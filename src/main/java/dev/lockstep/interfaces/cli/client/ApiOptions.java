@@ -127,7 +127,6 @@ public final class ApiOptions {
                 .findFirst();
     }
 
-    /// Returns the configuration files of all folders of this server except the selected folder.
     public List<Path> otherFolders() {
         Path own = configuration();
         return api != null || data != null
@@ -147,7 +146,6 @@ public final class ApiOptions {
                 .toList();
     }
 
-    /// Returns options that are equivalent to `--config` with the given file.
     public static ApiOptions of(Path config) {
         ApiOptions options = new ApiOptions();
         options.config = config;
@@ -205,7 +203,6 @@ public final class ApiOptions {
         }
     }
 
-    /// Prints the reason why a node refused a request, and returns the matching exit status.
     public static int refused(ApiClient.Refused refused) {
         System.err.println("lockstep: " + refused.getMessage());
         return ExitCode.of(refused.statusCode());
@@ -222,7 +219,6 @@ public final class ApiOptions {
         return ExitCode.of(refused.statusCode());
     }
 
-    /// Sends a POST request and prints the result with [#print].
     public int submit(String path, Record asked, Duration timeout, String done)
             throws IOException, InterruptedException {
         return print(connect().post(path, asked, timeout), done);

@@ -72,7 +72,6 @@ public record Candidate(
         return isMissing && Files.exists(ConfigFile.OF_MACHINE) ? ConfigFile.OF_MACHINE : own;
     }
 
-    /// Returns the node that a configuration file describes.
     public static Candidate configured(Path config) throws IOException {
         try {
             NodeOptions options = NodeOptions.ofFile(config);

@@ -59,7 +59,6 @@ public final class Marks {
         return lines;
     }
 
-    /// Returns the log index of each mark, by the name of the mark.
     public Map<String, Long> all() {
         Map<String, Long> all = new LinkedHashMap<>();
         lines.stream()
@@ -69,7 +68,6 @@ public final class Marks {
         return all;
     }
 
-    /// Returns the log index of a mark, if the mark exists.
     public Optional<String> find(String name) {
         return lines.stream()
                 .map(LINE::matcher)

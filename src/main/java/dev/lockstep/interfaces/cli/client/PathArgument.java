@@ -32,12 +32,10 @@ public record PathArgument(String uri, Optional<String> revision) {
         return new PathArgument(encode(meaning.of(path)), Optional.empty());
     }
 
-    /// Parses an argument, and resolves its path with [PathResolver].
     public static PathArgument parse(String text, ApiClient client) throws IOException {
         return parse(text, path -> PathResolver.find(path, client));
     }
 
-    /// Resolves a path that has no revision suffix, and percent-encodes it for the API.
     public static String uri(String text, ApiClient client) throws IOException {
         return encode(PathResolver.find(text, client));
     }

@@ -69,7 +69,6 @@ public final class PathResolver {
         return find(typed, current, client, Use.LOCK);
     }
 
-    /// Returns whether a path leads to a regular file in a replicated folder.
     public static boolean isReplicated(Path file) {
         try {
             return Files.isRegularFile(file) && marked(Places.ofMachine().inFolder(file.toRealPath())) != null;
@@ -159,7 +158,6 @@ public final class PathResolver {
             return inside(real, marked(real), root);
         }
 
-        /// Returns whether the path exists in the folder, or appears in the history of files.
         private boolean isKnown(String path) throws IOException {
             return Files.exists(root.resolve(path), LinkOption.NOFOLLOW_LINKS) || hasHistory(path);
         }

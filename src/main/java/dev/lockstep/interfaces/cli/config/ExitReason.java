@@ -55,9 +55,6 @@ public final class ExitReason {
         Files.deleteIfExists(state.resolve(FILE));
     }
 
-    /// Checks that the node was not removed from its cluster.
-    ///
-    /// @throws StartRefused if the node exited because it was removed
     public static void requireNotRemoved(Path state) throws StartRefused {
         if (isOfRemoval(state)) {
             throw new StartRefused(of(state).orElse("") + ": rm -r " + state);
@@ -82,7 +79,6 @@ public final class ExitReason {
         }
     }
 
-    /// Returns whether the node exited because it was removed from its cluster.
     public static boolean isOfRemoval(Path state) {
         return of(state)
                 .filter(words -> words.contains(" was removed from the cluster"))

@@ -22,7 +22,6 @@ public final class Folders {
 
     private Folders() {}
 
-    /// Returns whether a configuration file belongs to an additional folder rather than to the first folder.
     public static boolean isFurther(Path config, Path first) {
         return directory(first).equals(config.getParent());
     }
@@ -103,7 +102,6 @@ public final class Folders {
                 .findFirst();
     }
 
-    /// Returns the configuration file of the folder that contains a path.
     public static Optional<Path> containing(Path path, Path first) {
         Path real = real(Places.ofMachine().inFolder(real(path)));
         return all(first).stream()

@@ -73,7 +73,6 @@ public final class InstalledService {
                 : "lockstep init, or the command that `lockstep invite` prints on a member";
     }
 
-    /// Returns instructions for stopping the node that uses the given configuration file.
     public static String howToStop(Path config) {
         return isThere() && isOfMachine(config) ? "systemctl stop lockstep" : "press Ctrl-C in its terminal";
     }

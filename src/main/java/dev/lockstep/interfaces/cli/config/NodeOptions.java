@@ -48,7 +48,6 @@ public final class NodeOptions {
         options.addTo(command, SettingsTable.ALL);
     }
 
-    /// Returns options that are equivalent to `--config` with the given file.
     public static NodeOptions of(Path config) {
         NodeOptions named = new NodeOptions();
         named.config = config;
@@ -232,7 +231,6 @@ public final class NodeOptions {
         return used.tunedBy(new ReloadableSettings(readAgain(Map.of()), file(), () -> readAgain(Map.of())));
     }
 
-    /// Returns whether the configuration file belongs to a node that is already a member of a cluster.
     private boolean isSetUp() throws InvalidConfiguration, IOException {
         if (!Files.exists(file()) || ConfigFile.read(file()).get(SettingsTable.FOLDER) == null) {
             return false;

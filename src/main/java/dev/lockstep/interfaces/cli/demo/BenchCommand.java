@@ -153,7 +153,6 @@ public final class BenchCommand implements Callable<Integer> {
         row(what, milliseconds(synced), milliseconds(arrived));
     }
 
-    /// Formats the median and the 99th percentile of the given durations, in milliseconds.
     private static String milliseconds(long[] nanos) {
         Arrays.sort(nanos);
         return String.format(

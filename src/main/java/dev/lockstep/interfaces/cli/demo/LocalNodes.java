@@ -99,7 +99,6 @@ final class LocalNodes {
         }
     }
 
-    /// Returns the command-line arguments of `lockstep` that start the given node.
     List<String> arguments(int node) {
         List<String> peers = new ArrayList<>();
         for (int peer = 1; peer <= size(); peer++) {

@@ -159,7 +159,6 @@ record Releases(Path link, InstantSource clock) {
         Files.move(next, link, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /// Returns the release before the current one.
     Path before() throws IOException {
         Path current = current();
         List<Path> all = all();

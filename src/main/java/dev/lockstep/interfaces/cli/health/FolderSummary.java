@@ -15,7 +15,6 @@ import java.util.stream.Collectors;
 ///     its status.
 /// @param code  the exit status of `status --check` for this folder alone
 public record FolderSummary(Path folder, String state, int code, String text) {
-    /// Queries the node that the given configuration file describes, and summarizes its state.
     public static FolderSummary of(Path config) {
         Path folder = Folders.name(config);
         try {

@@ -76,8 +76,6 @@ final class StatusCheck {
         return place.directory() + " is not replicated: " + place.reason();
     }
 
-    /// Returns the command that repairs a directory that was added with `lockstep place` but has lost its bind
-    /// mount.
     static String repairCommand(LoosePlace place) {
         return "sudo lockstep place " + ShellWord.of(place.directory());
     }

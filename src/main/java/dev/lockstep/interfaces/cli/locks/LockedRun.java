@@ -77,7 +77,6 @@ final class LockedRun {
         return clients.getFirst();
     }
 
-    /// Returns the path of the lock, encoded as in API URLs.
     String uri(ApiClient node) throws IOException {
         return PathArgument.encode(
                 PathResolver.findLockName(name, name.startsWith("..") ? Path.of("") : workingDirectory(), node));

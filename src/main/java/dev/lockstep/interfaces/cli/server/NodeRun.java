@@ -114,7 +114,6 @@ public record NodeRun(
         }
     }
 
-    /// Returns whether the JVM is shutting down.
     private static boolean isEnding() {
         return !forget(Thread.ofPlatform().unstarted(() -> {}));
     }

@@ -8,7 +8,6 @@ import java.util.Optional;
 public final class Consent {
     private Consent() {}
 
-    /// Returns whether there is a terminal on which the user can be asked.
     public static boolean canAsk() {
         return terminal().isPresent();
     }

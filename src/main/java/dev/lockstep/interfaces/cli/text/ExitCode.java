@@ -29,9 +29,6 @@ public final class ExitCode {
 
     private ExitCode() {}
 
-    /// Returns the exit status for a node that failed.
-    ///
-    /// @param cause the reason why the node did not start or cannot continue
     public static int of(Throwable cause) {
         boolean isLasting = cause instanceof StartRefused refused ? !refused.isForNow() : cause instanceof LostStore;
         return isLasting ? NEEDS_OPERATOR : FAILED;
@@ -52,7 +49,6 @@ public final class ExitCode {
         return one == OK || (other != OK && rising.indexOf(other) > rising.indexOf(one)) ? other : one;
     }
 
-    /// Returns the exit status that corresponds to an HTTP status code.
     public static int of(int status) {
         return switch (status) {
             case 200 -> OK;

@@ -124,7 +124,6 @@ public final class FolderAccess implements AutoCloseable {
         return entries(path).stream().map(Entry::changed).toList();
     }
 
-    /// Returns the catalog entry for a path.
     public Optional<Entry> entry(RelativePath path) {
         return catalog.read(view -> view.find(path));
     }

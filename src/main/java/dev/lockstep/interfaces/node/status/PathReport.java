@@ -76,8 +76,7 @@ public final class PathReport {
             return Bytes.utf8(String.join("\n", state.name(), Long.toString(logIndex), advice, cause));
         }
 
-        /// Decodes an answer. If a peer with a newer Lockstep version sends an unrecognized state, the state
-        /// becomes `UNKNOWN`.
+        /// If a peer with a newer Lockstep version sends an unrecognized state, the state becomes `UNKNOWN`.
         private static Own decode(Bytes answer) {
             List<String> lines = List.of(answer.toUtf8().split("\n", 4));
             State state = Stream.of(State.values())
@@ -145,7 +144,6 @@ public final class PathReport {
                 : own;
     }
 
-    /// Answers a peer's [#STATE] request.
     public Bytes answer(Bytes path) throws IOException {
         return own(RelativePath.of(path)).encode();
     }

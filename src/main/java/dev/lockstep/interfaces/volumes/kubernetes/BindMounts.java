@@ -79,7 +79,6 @@ record BindMounts(Path scratch) {
                 .replaceAll(octal -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(octal.group(1), 8))));
     }
 
-    /// Returns the topmost mount at the target.
     Optional<Bound> at(Path target) throws IOException {
         return all().reversed().stream()
                 .filter(one -> one.target().equals(target))

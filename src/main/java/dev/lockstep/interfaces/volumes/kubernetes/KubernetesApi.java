@@ -75,7 +75,6 @@ public final class KubernetesApi implements AutoCloseable {
         this.http = client.build();
     }
 
-    /// @param environment the environment variables of this process
     public static KubernetesApi ofPod(Map<String, String> environment) throws IOException {
         String host = environment.get("KUBERNETES_SERVICE_HOST");
         if (host == null || !Files.isDirectory(ACCOUNT)) {

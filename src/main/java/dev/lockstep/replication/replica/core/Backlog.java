@@ -98,7 +98,6 @@ public final class Backlog {
 
     // --- additions ---
 
-    /// Adds the entries that a commit has changed.
     public void committed(Applied commit, boolean isOwn) {
         incoming.committed(commit, isComplete(), clock.getAsLong());
         if (!isOwn) {
@@ -190,7 +189,6 @@ public final class Backlog {
         }
     }
 
-    /// Has the whole folder index compared with the catalog.
     public void requestComparison() {
         if (!isComparisonDue) {
             isComparisonDue = true;
@@ -216,7 +214,6 @@ public final class Backlog {
         comparisons++;
     }
 
-    /// Adds a batch of differences between the folder index and the catalog to the backlog.
     public void found(Differences.Page page) {
         page.entries().stream()
                 .filter(one -> !incoming.window().contains(one.id()))
@@ -249,7 +246,6 @@ public final class Backlog {
 
     // --- the window ---
 
-    /// Makes the next plan include an entry, if it is deferred.
     public void load(EntryId id) {
         queue.release(id);
         isPlanDue |= incoming.load(id);

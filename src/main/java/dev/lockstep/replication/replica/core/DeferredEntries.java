@@ -233,7 +233,6 @@ public final class DeferredEntries {
         (entry.refusal().isPresent() ? refused : placeable).count(entry.logIndex(), by);
     }
 
-    /// Moves the cursor back to the first entry.
     void beginPass() {
         cursor = isEmpty() ? null : Position.START;
     }
@@ -277,7 +276,6 @@ public final class DeferredEntries {
         return cursor == null;
     }
 
-    /// Returns whether the cursor has yet to reach `position`.
     public boolean isAhead(Position position) {
         return cursor != null && position.compareTo(cursor) > 0;
     }

@@ -93,7 +93,6 @@ public final class Fetches {
         return small.size();
     }
 
-    /// Returns whether the download queue is full.
     boolean isFull() {
         return waiting.size() >= WAITING_MAX;
     }

@@ -130,7 +130,6 @@ public final class PlacingOrder {
 
     // --- one pass ---
 
-    /// Begins to evaluate the ordering rules for the steps of a reconciliation plan.
     Pass pass(Reconciler.Plan plan) {
         return new Pass(plan);
     }

@@ -183,8 +183,6 @@ public final class StepOutcomes {
         }
     }
 
-    /// Returns whether the step has written, moved or removed one of the folder's rule files, such as
-    /// `.lockstepignore`.
     private static boolean touchesRules(Step step) {
         Stream<DiskName> names = switch (step) {
             case Step.Create one -> Stream.of(one.to());

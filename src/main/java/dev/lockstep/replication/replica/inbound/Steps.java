@@ -95,7 +95,6 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         this.shortcuts = shortcuts;
     }
 
-    /// Requests a reconciliation plan if a step that failed or was held back is due for a retry.
     @Override
     public void step(long nowNanos) {
         restNanos = Math.min(retries.restNanos(), order.restNanos());

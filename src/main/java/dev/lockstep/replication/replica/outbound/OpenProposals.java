@@ -190,7 +190,6 @@ public final class OpenProposals implements TurnTaker {
                 || (undecided.size() > 0 && contents.small().isFilling());
     }
 
-    /// Sends queued changes as far as the cluster has room for them.
     public void send() {
         while (!queued.isEmpty()
                 && proposer.hasRoom()

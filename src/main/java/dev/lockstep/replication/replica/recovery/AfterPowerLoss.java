@@ -429,7 +429,6 @@ public final class AfterPowerLoss {
                         state -> state.attributes().mtimeNanos() == item.stamp().mtimeNanos());
     }
 
-    /// Returns whether the file's catalog entry is deleted, or was changed after the last checkpoint.
     private boolean isChangedSince(IndexRecord record) {
         Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(record.id()));
         return entry == null || entry.changed().logIndex() > loss.syncedIndex();

@@ -69,7 +69,6 @@ public final class FolderAge {
         this.node = node;
     }
 
-    /// Returns the node that the folder belongs to.
     public NodeId node() {
         return node;
     }

@@ -74,7 +74,6 @@ public final class LargeReads {
         return finished.remove(path);
     }
 
-    /// Returns the paths of the files that are being read.
     public Set<RelativePath> paths() {
         return Collections.unmodifiableSet(reading.keySet());
     }

@@ -72,7 +72,6 @@ public final class OpenFiles {
         }
     }
 
-    /// Returns the files that programs may have open for writing.
     public List<RelativePath> paths() {
         return List.copyOf(written);
     }

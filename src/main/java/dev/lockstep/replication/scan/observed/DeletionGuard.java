@@ -126,7 +126,6 @@ public final class DeletionGuard {
         return haltReason == null;
     }
 
-    /// Returns whether the deletion of a missing file is halted.
     public boolean isHalted(Inode gone) {
         IndexRecord record = disks.reason() == null ? null : index.record(gone);
         return haltReason != null || (record != null && isAway(record));

@@ -169,7 +169,6 @@ public final class Observation implements Disk {
         pressure = now;
     }
 
-    /// Estimates the heap bytes that the changed files occupy.
     public long heapBytes() {
         return heapBytes;
     }
@@ -355,7 +354,6 @@ public final class Observation implements Disk {
         return true;
     }
 
-    /// Records that a file was not found under its last known name.
     public void miss(Inode inode) {
         // Mark a previously scanned file as missing even if it is not in the folder index, because it may be
         // added to the index soon.

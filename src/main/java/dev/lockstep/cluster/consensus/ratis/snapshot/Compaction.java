@@ -63,7 +63,6 @@ public final class Compaction {
         }
     }
 
-    /// Called when a snapshot at `index` is started.
     public void begun(long index) {
         begun = new Position(index, applied.bytes());
     }

@@ -132,7 +132,6 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
         };
     }
 
-    /// Returns the Raft connection to the follower.
     private RaftServerProtocolServiceStub connection() throws IOException {
         PeerProxyMap<?> connections = sender.getServerRpc().getProxies();
         Object client = connections.getProxy(sender.getFollowerId());

@@ -36,7 +36,6 @@ public record MembersFile(Path directory) {
                 division.getRaftStorage().getStorageDir().getRoot().toPath());
     }
 
-    /// Returns whether Ratis has stored the member list from the log entry at `logIndex`.
     public boolean isStored(long logIndex) throws IOException {
         return Files.exists(file())
                 && LogEntryProto.parseFrom(Files.readAllBytes(file())).getIndex() == logIndex;
