@@ -111,6 +111,13 @@ final class DatabaseSimulationTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {96100575, 96101331, 96201134})
+    void powerLossAtTheFirstUseOfADatabaseDoesNoHarm(long seed) {
+        assertThat(Simulation.run(DatabaseOracle.script(seed), snapshots, null).violations())
+                .isEmpty();
+    }
+
     private static Happening writes(int machine, int seconds) {
         return new Happening.UsesDatabase(machine, seconds, 1000, false, false, 0);
     }

@@ -5,10 +5,14 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Converts file names to printable text. Invalid UTF-8 bytes, control characters and the backslash are written
 /// as `\xNN`, so that different names always produce different text.
 public final class Escaped {
+    private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
+
     private Escaped() {}
 
     public static String of(Bytes bytes) {
@@ -82,5 +86,11 @@ public final class Escaped {
 
     private static void hex(StringBuilder out, int value) {
         out.append("\\x").append(Character.forDigit(value >> 4 & 0xf, 16)).append(Character.forDigit(value & 0xf, 16));
+    }
+
+    /// Decodes a field of a mount table, in which a space is written as `\040`.
+    public static String decodeOctal(String field) {
+        return OCTAL.matcher(field)
+                .replaceAll(octal -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(octal.group(1), 8))));
     }
 }

@@ -54,14 +54,6 @@ public final class ContentStore {
     private final CopyLeases leases = new CopyLeases();
     private final StagedContents staged;
 
-    /// Creates a store that keeps its files in the directories [#STAGED] and [#HISTORY].
-    ///
-    /// @param state the state directory, which contains those two directories
-    /// @param folder the replicated folder, which must be on the same file system as `state`
-    public ContentStore(FolderRoot state, FolderRoot folder, FolderIndex index) {
-        this(state, STAGED, HISTORY, folder, index, InstantSource.system());
-    }
-
     /// Creates a store that keeps its files in the directories `staged` and `history` below `state`.
     ///
     /// @param state the directory below which the files are kept. This is normally the state directory. It is the

@@ -1,21 +1,18 @@
 package dev.lockstep.disk.folder;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Escaped;
 import dev.lockstep.base.model.RelativePath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Reads the mounts below a folder from the kernel's mount table, see proc_pid_mountinfo(5). Thread-safe.
 final class MountTable {
     private static final Path TABLE = Path.of("/proc/self/mountinfo");
     private static final int POINT = 4;
-    private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
 
     private final Path folder;
     private List<Mounted> before;
@@ -48,9 +45,9 @@ final class MountTable {
             return Files.readString(TABLE, StandardCharsets.ISO_8859_1)
                     .lines()
                     .map(line -> line.split(" "))
-                    .filter(words -> unescaped(words[POINT]).startsWith(above))
-                    .map(words ->
-                            new Mounted(words[0], path(unescaped(words[POINT]).substring(above.length()))))
+                    .filter(words -> Escaped.decodeOctal(words[POINT]).startsWith(above))
+                    .map(words -> new Mounted(
+                            words[0], path(Escaped.decodeOctal(words[POINT]).substring(above.length()))))
                     .toList();
         } catch (IOException unknown) {
             return List.of();
@@ -63,13 +60,5 @@ final class MountTable {
 
     private static RelativePath path(String text) {
         return RelativePath.of(Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1)));
-    }
-
-    private static String unescaped(String text) {
-        return OCTAL.matcher(text).replaceAll(MountTable::character);
-    }
-
-    private static String character(MatchResult octal) {
-        return Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(octal.group(1), 8)));
     }
 }

@@ -3,6 +3,7 @@ package dev.lockstep.disk.index;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Revision;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
@@ -92,9 +93,13 @@ public final class DatabaseNotes {
         write(file, null);
     }
 
-    /// Makes the notes and the written index records durable.
-    public void sync() throws IOException {
-        store.sync();
+    /// Makes the notes and the written index records durable. Like a failed write, a failure ends the node.
+    public void sync() {
+        try {
+            store.sync();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     private void write(Inode file, byte @Nullable [] value) {

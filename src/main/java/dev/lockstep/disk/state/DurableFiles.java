@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /// Writes small files atomically, so that a reader never sees a partial file. Stateless.
 public class DurableFiles {
@@ -121,5 +123,16 @@ public class DurableFiles {
             reason = known.getReason() == null ? known.getClass().getSimpleName() : known.getReason();
         }
         return new IOException("cannot " + operation + " " + path + ": " + reason, failed);
+    }
+
+    /// Removes a directory with everything in it, if it exists. The removal is not synced.
+    public static void removeTree(Path top) throws IOException {
+        if (Files.exists(top)) {
+            try (Stream<Path> all = Files.walk(top)) {
+                for (Path one : all.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.deleteIfExists(one);
+                }
+            }
+        }
     }
 }

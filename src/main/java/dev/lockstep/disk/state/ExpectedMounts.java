@@ -1,6 +1,7 @@
 package dev.lockstep.disk.state;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Escaped;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -91,7 +92,7 @@ public record ExpectedMounts(Machine machine, Path record, Path fstab) {
                 .map(line -> line.strip().split("\\s+"))
                 .filter(words -> words.length > 3 && !words[0].startsWith("#") && words[1].startsWith("/"))
                 .filter(words -> !List.of(words[3].split(",")).contains("noauto"))
-                .map(words -> Path.of(Machine.unescape(words[1])))
+                .map(words -> Path.of(Escaped.decodeOctal(words[1])))
                 .filter(point -> point.getNameCount() > 0);
     }
 

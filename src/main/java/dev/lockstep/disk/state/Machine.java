@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Reads facts about the operating system and this process. Stateless.
@@ -21,8 +19,6 @@ import java.util.stream.Stream;
 /// @param fileNameEncoding the encoding that this Java process uses for file names, such as `UTF-8`
 public record Machine(Path proc, String fileNameEncoding) {
     public static final String BOOT_ID = "lockstep.bootId";
-
-    private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
 
     public static Machine real() {
         return new Machine(Path.of("/proc"), System.getProperty("sun.jnu.encoding", "unknown"));
@@ -83,7 +79,7 @@ public record Machine(Path proc, String fileNameEncoding) {
             if (words.length < 5) {
                 continue;
             }
-            Path point = Path.of(unescape(words[4]));
+            Path point = Path.of(Escaped.decodeOctal(words[4]));
             if (directory.startsWith(point) && point.getNameCount() >= longest) {
                 longest = point.getNameCount();
                 others += number.hashCode();
@@ -102,17 +98,11 @@ public record Machine(Path proc, String fileNameEncoding) {
                     .lines()
                     .map(line -> line.split(" "))
                     .filter(words -> words.length > 4)
-                    .map(words -> Path.of(unescape(words[4])))
+                    .map(words -> Path.of(Escaped.decodeOctal(words[4])))
                     .toList();
         } catch (IOException unknown) {
             return List.of();
         }
-    }
-
-    static String unescape(String text) {
-        Matcher octal = OCTAL.matcher(text);
-        return octal.replaceAll(
-                match -> Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(match.group(1), 8))));
     }
 
     /// Describes a process for a message, for example as `java (pid 4711)`.

@@ -1,6 +1,7 @@
 package dev.lockstep.disk.state;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Escaped;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -98,7 +99,7 @@ public record Places(Path fstab) {
     }
 
     private static Path path(String field) {
-        String bytes = Machine.unescape(field);
+        String bytes = Escaped.decodeOctal(field);
         return Path.of(new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
     }
 

@@ -13,6 +13,10 @@ import java.util.stream.Collectors;
 
 /// Finds the program that listens on a TCP port of this machine.
 public record PortHolder(Machine machine) {
+    public static PortHolder real() {
+        return new PortHolder(Machine.real());
+    }
+
     /// Binds the address briefly to check that it is free.
     ///
     /// @throws StartRefused if the port is in use, or the address does not belong to this machine; the message

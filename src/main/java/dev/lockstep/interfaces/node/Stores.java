@@ -7,12 +7,12 @@ import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.rocksdb.DamagedIndex;
 import dev.lockstep.disk.index.rocksdb.RocksIndexStore;
+import dev.lockstep.disk.state.DurableFiles;
 import dev.lockstep.disk.state.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -42,7 +42,7 @@ record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<Strin
         Path first = directory.part("index.first");
         if (Files.exists(first)) {
             // The process exited while it was converting the old index, so the conversion starts again.
-            remove(path);
+            DurableFiles.removeTree(path);
             Files.move(first, path, StandardCopyOption.ATOMIC_MOVE);
         }
         if (StateDirectory.hasRun(directory.path()) && isEmpty(path)) {
@@ -74,9 +74,9 @@ record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<Strin
         store.flush();
         // The old index is renamed before it is deleted. Otherwise a crash could leave a partly deleted index,
         // which the next start would convert.
-        remove(aside(path));
+        DurableFiles.removeTree(aside(path));
         Files.move(first, aside(path), StandardCopyOption.ATOMIC_MOVE);
-        remove(aside(path));
+        DurableFiles.removeTree(aside(path));
         return store;
     }
 
@@ -91,18 +91,8 @@ record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<Strin
     }
 
     private static void putAside(Path path, Path aside) throws IOException {
-        remove(aside);
+        DurableFiles.removeTree(aside);
         Files.move(path, aside, StandardCopyOption.ATOMIC_MOVE);
         Files.createDirectory(path);
-    }
-
-    private static void remove(Path tree) throws IOException {
-        if (Files.exists(tree)) {
-            try (Stream<Path> all = Files.walk(tree)) {
-                for (Path one : all.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(one);
-                }
-            }
-        }
     }
 }

@@ -76,15 +76,16 @@ public record DatabaseSteps(
         };
     }
 
-    /// Prepares for a staged file that is about to get its name. An image is made durable first, because SQLite
-    /// relies on that, and is live from the start.
-    void arriving(Entry entry, Staging.Staged file, Location at) throws IOException {
-
+    /// Prepares for a staged file that is about to get its name. An image is live from the start. It is made
+    /// durable together with its index record, because the repair after a power loss trusts both.
+    void arriving(Entry entry, IndexRecord record, Staging.Staged file, Location at) throws IOException {
         if (isImage(entry, at)) {
             try (FileHandle image = file.at().root().openRead(file.at().path())) {
                 image.fsync();
             }
             live.add(at.path(), file.stamp());
+            folder.index().put(record);
+            folder.index().databases().sync();
         }
     }
 

@@ -193,13 +193,14 @@ public final class Materializer {
         if (staged == null) {
             return created.missing(by, at);
         }
-        databases.arriving(by, staged, at);
+
         Location out = staged.at();
         IndexRecord record = NewEntries.record(by, item.diskName(), staged.stamp());
         if (!isUnchanged(at.root().stat(at.path()), item)) {
             staging.giveBack(by.content(), staged);
             return changed(at);
         }
+        databases.arriving(by, record, staged, at);
         index.put(record);
         try {
             Renames.exchange(at, out, staging.another(out), takenOut::giveBack);

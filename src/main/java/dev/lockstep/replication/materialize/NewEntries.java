@@ -126,9 +126,10 @@ public final class NewEntries {
                     ? changed(at)
                     : missing(entry, at);
         }
-        databases.arriving(entry, file, at);
-        staged.addLast(new NewFile(step, file, record(entry, step.to(), file.stamp()), at));
-        index.putLater(staged.getLast().record());
+        IndexRecord record = record(entry, step.to(), file.stamp());
+        databases.arriving(entry, record, file, at);
+        staged.addLast(new NewFile(step, file, record, at));
+        index.putLater(record);
         return new StepResult.Done();
     }
 

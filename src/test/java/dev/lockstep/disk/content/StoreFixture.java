@@ -7,6 +7,7 @@ import dev.lockstep.disk.index.rocksdb.RocksIndexStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.function.UnaryOperator;
 
 /// A test fixture: a content store with an empty folder and an empty state directory.
@@ -26,7 +27,13 @@ public final class StoreFixture implements AutoCloseable {
         state = NativeFolderRoot.open(directory.resolve("state"));
         folder = NativeFolderRoot.open(directory.resolve("folder"));
         index = RocksIndexStore.open(directory.resolve("index"));
-        store = new ContentStore(seen.apply(state), folder, new FolderIndex(index));
+        store = new ContentStore(
+                seen.apply(state),
+                ContentStore.STAGED,
+                ContentStore.HISTORY,
+                folder,
+                new FolderIndex(index),
+                InstantSource.system());
     }
 
     @Override

@@ -67,7 +67,13 @@ final class PrunerTest {
         folder = NativeFolderRoot.open(directory.resolve("folder"));
         index = RocksIndexStore.open(directory.resolve("index"));
         disk = new SmallDisk(state, 1L << 40);
-        store = new ContentStore(disk.root(), folder, new FolderIndex(index));
+        store = new ContentStore(
+                disk.root(),
+                ContentStore.STAGED,
+                ContentStore.HISTORY,
+                folder,
+                new FolderIndex(index),
+                InstantSource.system());
         // File timestamps lag behind the clock by up to one kernel tick, so wait for the next tick.
         // Otherwise, a new file content could seem older than the `ContentStore`, and would be treated as
         // left over from an earlier run.

@@ -10,6 +10,7 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.MemoryIndexStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -34,7 +35,13 @@ final class WitnessStoreTest implements WitnessStore.Servers {
         state = NativeFolderRoot.open(home);
         state.mkdir(ContentStore.STAGED, 0700);
         state.mkdir(ContentStore.HISTORY, 0700);
-        store = new ContentStore(state, state, new FolderIndex(new MemoryIndexStore()));
+        store = new ContentStore(
+                state,
+                ContentStore.STAGED,
+                ContentStore.HISTORY,
+                state,
+                new FolderIndex(new MemoryIndexStore()),
+                InstantSource.system());
         store.stage(DIGEST, BYTES);
         witnessStore = new WitnessStore(store, this);
     }

@@ -68,7 +68,13 @@ final class UndoneKeeperTest {
         NativeFolderRoot folder = NativeFolderRoot.open(Files.createDirectories(home.resolve("folder")));
         NativeFolderRoot state = NativeFolderRoot.open(home.resolve("state"));
         roots.addAll(List.of(folder, state));
-        ContentStore contents = new ContentStore(state, folder, new FolderIndex(new MemoryIndexStore()));
+        ContentStore contents = new ContentStore(
+                state,
+                ContentStore.STAGED,
+                ContentStore.HISTORY,
+                folder,
+                new FolderIndex(new MemoryIndexStore()),
+                InstantSource.system());
         UndoneFiles undone = new UndoneFiles(folder, state, contents, InstantSource.system());
         return new UndoneKeeper(undone, home.resolve("state/undone"), () -> ageMax, _ -> age, _ -> true, () -> 0);
     }

@@ -238,7 +238,8 @@ public final class SoloFolder {
         FolderRoot stateRoot = seen.apply(nativeState);
         tickNanos = nativeState.clockTickNanos(ContentStore.STAGED);
         index = new FolderIndex(records);
-        ContentStore stored = new ContentStore(stateRoot, root, index);
+        ContentStore stored = new ContentStore(
+                stateRoot, ContentStore.STAGED, ContentStore.HISTORY, root, index, InstantSource.system());
         contents = stored;
         stored.files().removeParts();
         PeerLink alone = (_, _, _, _) -> CompletableFuture.failedFuture(new IOException("alone"));

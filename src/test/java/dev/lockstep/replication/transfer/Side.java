@@ -18,6 +18,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -39,7 +40,13 @@ final class Side implements AutoCloseable {
         state = NativeFolderRoot.open(directory.resolve("state"));
         folder = NativeFolderRoot.open(directory.resolve("folder"));
         index = RocksIndexStore.open(directory.resolve("index"));
-        store = new ContentStore(state, folder, new FolderIndex(index));
+        store = new ContentStore(
+                state,
+                ContentStore.STAGED,
+                ContentStore.HISTORY,
+                folder,
+                new FolderIndex(index),
+                InstantSource.system());
     }
 
     /// Writes a file into the folder, and registers its content as proposed, so that it can be sent to other

@@ -4,14 +4,10 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.disk.state.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Manages the database directories `generation-1`, `generation-2` and so on. Each installed snapshot starts a
 /// new generation. The file `current` names the valid directory, and is replaced atomically. A crash therefore
@@ -75,7 +71,7 @@ record Generations(Path directory) {
     synchronized void removeOlderThan(Path generation) throws IOException {
         Path replaced = directory.resolve(PREFIX + (number(generation) - 1));
         if (Files.exists(replaced)) {
-            removeTree(replaced);
+            DurableFiles.removeTree(replaced);
         }
     }
 
@@ -98,7 +94,7 @@ record Generations(Path directory) {
     synchronized void removeAllBut(Path kept) throws IOException {
         for (Path generation : generations()) {
             if (!generation.equals(kept)) {
-                removeTree(generation);
+                DurableFiles.removeTree(generation);
             }
         }
     }
@@ -108,24 +104,5 @@ record Generations(Path directory) {
             return all.filter(path -> path.getFileName().toString().startsWith(PREFIX))
                     .toList();
         }
-    }
-
-    private static void removeTree(Path root) throws IOException {
-        Files.walkFileTree(root, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.delete(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path left, @Nullable IOException failed) throws IOException {
-                if (failed != null) {
-                    throw failed;
-                }
-                Files.delete(left);
-                return FileVisitResult.CONTINUE;
-            }
-        });
     }
 }

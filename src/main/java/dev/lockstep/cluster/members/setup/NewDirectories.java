@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.members.setup;
 
+import dev.lockstep.disk.state.DurableFiles;
 import dev.lockstep.disk.state.NodeHome;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -7,9 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Tracks the directories that are created while a node is set up, so that they can be removed if the setup is
 /// refused.
@@ -34,12 +33,8 @@ final class NewDirectories {
 
     /// Removes the new directories, but keeps any directory in which someone else has created files.
     void remove() throws IOException {
-        if (missing.contains(home.state()) && Files.exists(home.state())) {
-            try (Stream<Path> all = Files.walk(home.state())) {
-                for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(each);
-                }
-            }
+        if (missing.contains(home.state())) {
+            DurableFiles.removeTree(home.state());
         }
         for (Path each : missing) {
             try {

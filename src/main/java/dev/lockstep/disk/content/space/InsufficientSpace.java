@@ -5,7 +5,6 @@ import dev.lockstep.disk.linux.Errno;
 /// Thrown if a file does not fit on the disk. The message says whether the disk has too few free bytes or too few
 /// free inodes.
 public final class InsufficientSpace extends WriteRefused {
-    private static final long serialVersionUID = 1;
     private static final long MEGABYTE = 1_000_000;
 
     private InsufficientSpace(String lacking) {

@@ -7,7 +7,6 @@ import org.rocksdb.Status;
 
 /// Thrown if the folder index is damaged or cannot be read.
 public final class DamagedIndex extends IOException {
-    private static final long serialVersionUID = 1;
 
     DamagedIndex(Path directory, Throwable cause) {
         super("folder index " + directory + ": " + cause.getMessage(), cause);

@@ -9,7 +9,7 @@ import dev.lockstep.cluster.members.setup.Secret;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import dev.lockstep.disk.state.Machine;
 import dev.lockstep.disk.state.NodeHome;
-import dev.lockstep.disk.state.PortCheck;
+import dev.lockstep.disk.state.PortHolder;
 import dev.lockstep.disk.state.PortPurpose;
 import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.interfaces.api.HttpsConfig;
@@ -258,11 +258,11 @@ public final class NodeOptions {
         if (InstalledService.runs(file())) {
             InstalledService.requireWritable(config);
         }
-        PortCheck.requireFree(PortPurpose.RAFT, config.bound());
-        PortCheck.requireFree(PortPurpose.HTTP, config.http());
+        PortHolder.real().requireFree(PortPurpose.RAFT, config.bound());
+        PortHolder.real().requireFree(PortPurpose.HTTP, config.http());
         HttpsConfig others = https();
         if (others != null) {
-            PortCheck.requireFree(PortPurpose.HTTPS, others.address());
+            PortHolder.real().requireFree(PortPurpose.HTTPS, others.address());
         }
     }
 

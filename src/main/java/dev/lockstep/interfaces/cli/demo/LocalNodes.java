@@ -1,7 +1,7 @@
 package dev.lockstep.interfaces.cli.demo;
 
 import dev.lockstep.base.model.Address;
-import dev.lockstep.disk.state.PortCheck;
+import dev.lockstep.disk.state.PortHolder;
 import dev.lockstep.disk.state.PortPurpose;
 import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.interfaces.cli.client.ApiClient;
@@ -93,9 +93,11 @@ final class LocalNodes {
 
     void requirePorts() throws StartRefused {
         for (int node = 1; node <= size(); node++) {
-            PortCheck.requireFree(
-                    PortPurpose.RAFT.setBy("--raft-port"), new Address("127.0.0.1", peerPorts.get(node - 1)));
-            PortCheck.requireFree(PortPurpose.HTTP.setBy("--http-port"), new Address("127.0.0.1", apiPort(node)));
+            PortHolder.real()
+                    .requireFree(
+                            PortPurpose.RAFT.setBy("--raft-port"), new Address("127.0.0.1", peerPorts.get(node - 1)));
+            PortHolder.real()
+                    .requireFree(PortPurpose.HTTP.setBy("--http-port"), new Address("127.0.0.1", apiPort(node)));
         }
     }
 

@@ -1,10 +1,9 @@
 package dev.lockstep.interfaces.cli.demo;
 
+import dev.lockstep.disk.state.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /// A temporary directory that is deleted, with everything in it, on close.
 record TemporaryHome(Path path) implements AutoCloseable {
@@ -16,14 +15,6 @@ record TemporaryHome(Path path) implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        deleteTree(path);
-    }
-
-    static void deleteTree(Path top) throws IOException {
-        try (Stream<Path> all = Files.walk(top)) {
-            for (Path one : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(one);
-            }
-        }
+        DurableFiles.removeTree(path);
     }
 }

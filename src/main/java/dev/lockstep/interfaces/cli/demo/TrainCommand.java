@@ -9,6 +9,7 @@ import dev.lockstep.cluster.members.Invitation;
 import dev.lockstep.cluster.members.JoinTerms;
 import dev.lockstep.cluster.members.Peers;
 import dev.lockstep.cluster.members.setup.Joining;
+import dev.lockstep.disk.state.DurableFiles;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import dev.lockstep.disk.state.NodeHome;
 import dev.lockstep.disk.state.StartRefused;
@@ -230,7 +231,7 @@ public final class TrainCommand implements Callable<Integer> {
     }
 
     private void deleteMany(String directory) throws IOException, InterruptedException {
-        TemporaryHome.deleteTree(folders.getFirst().resolve(directory));
+        DurableFiles.removeTree(folders.getFirst().resolve(directory));
         for (Path folder : folders) {
             await("a deletion", folder.resolve(directory), Files::notExists);
         }

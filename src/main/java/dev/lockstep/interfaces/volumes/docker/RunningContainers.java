@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.volumes.docker;
 
+import dev.lockstep.base.model.Escaped;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
@@ -28,7 +28,6 @@ record RunningContainers(Path proc, Path engineState) {
     /// Matches the container id in a cgroup path such as `/docker/ID` or `/system.slice/docker-ID.scope`.
     private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{64}");
 
-    private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
     private static final Pattern LINE = Pattern.compile("[^\n]+");
     private static final int SHORT_ID_LENGTH = 12;
 
@@ -38,7 +37,7 @@ record RunningContainers(Path proc, Path engineState) {
     record TableLine(String device, String root, String point) {
         static TableLine parse(String line) {
             String[] words = line.split(" ", -1);
-            return new TableLine(words[2], unescaped(words[3]), unescaped(words[4]));
+            return new TableLine(words[2], Escaped.decodeOctal(words[3]), Escaped.decodeOctal(words[4]));
         }
     }
 
@@ -140,10 +139,5 @@ record RunningContainers(Path proc, Path engineState) {
 
     private static boolean isWithin(String path, String directory) {
         return directory.equals("/") || path.equals(directory) || path.startsWith(directory + "/");
-    }
-
-    private static String unescaped(String text) {
-        return OCTAL.matcher(text)
-                .replaceAll(octal -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(octal.group(1), 8))));
     }
 }

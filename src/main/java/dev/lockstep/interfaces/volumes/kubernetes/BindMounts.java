@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.volumes.kubernetes;
 
+import dev.lockstep.base.model.Escaped;
 import dev.lockstep.disk.linux.NativeCalls;
 import dev.lockstep.disk.linux.SystemCall;
 import dev.lockstep.interfaces.volumes.VolumeName;
@@ -14,8 +15,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Creates, lists and removes the bind mounts in this process's mount namespace. Paths must not contain symlinks.
@@ -26,7 +25,6 @@ record BindMounts(Path scratch) {
     private static final long MS_REMOUNT = 32;
     private static final long MS_BIND = 4096;
     private static final int UMOUNT_NOFOLLOW = 8;
-    private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
     /// The mount options that can be set for an individual bind mount.
     enum Restriction {
@@ -65,18 +63,13 @@ record BindMounts(Path scratch) {
         for (String line : table.split("\n")) {
             String[] fields = line.split(" ");
             all.add(new Bound(
-                    unescape(fields[3]).replaceFirst("//deleted$", ""),
-                    Path.of(unescape(fields[4])),
+                    Escaped.decodeOctal(fields[3]).replaceFirst("//deleted$", ""),
+                    Path.of(Escaped.decodeOctal(fields[4])),
                     Arrays.stream(fields[5].split(","))
                             .flatMap(option -> Restriction.of(option).stream())
                             .collect(Collectors.toSet())));
         }
         return all;
-    }
-
-    private static String unescape(String field) {
-        return ESCAPE.matcher(field)
-                .replaceAll(octal -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(octal.group(1), 8))));
     }
 
     Optional<Bound> at(Path target) throws IOException {

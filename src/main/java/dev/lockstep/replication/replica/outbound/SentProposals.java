@@ -11,8 +11,6 @@ import dev.lockstep.replication.propose.Proposer;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.StageTimes;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -108,7 +106,8 @@ final class SentProposals {
                 .propose(new ProposalRecord(
                         receipt, batch.stream().map(Outcomes::part).toList()));
         if (batch.stream().anyMatch(one -> one.change().isImage())) {
-            syncIndex();
+            // If a power loss made this node forget an image, the database's next image would conflict with it.
+            trees.index().databases().sync();
         }
         sent.put(operation, new Sent(receipt, batch, times.nowNanos()));
         trees.catalog().sent().add(operation, sentContents);
@@ -124,14 +123,5 @@ final class SentProposals {
         int half = batch.size() / 2;
         queued.putBack(batch.subList(half, batch.size()));
         send(batch.subList(0, half));
-    }
-
-    /// If a power loss made this node forget an image, the database's next image would conflict with it.
-    private void syncIndex() {
-        try {
-            trees.index().databases().sync();
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
     }
 }

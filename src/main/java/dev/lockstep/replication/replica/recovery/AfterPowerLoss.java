@@ -24,6 +24,7 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.SpillingSet;
+import dev.lockstep.disk.sqlite.DatabaseFiles;
 import dev.lockstep.replication.materialize.Locations;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.replica.core.Backlog;
@@ -284,7 +285,22 @@ public final class AfterPowerLoss {
                 .isPresent();
         return waiting.hasContent(item)
                 ? !isCommitted && !isMerged(file)
-                : revision.isEmpty() && item.stamp().sizeBytes() > 0 && waiting.hasRewritten(item, base);
+                : revision.isEmpty()
+                        && item.stamp().sizeBytes() > 0
+                        && (waiting.hasRewritten(item, base) || isDatabase(file));
+    }
+
+    /// SQLite flushes each transaction, even if this node has not recognized the database as live yet. A file
+    /// that this node has written does not qualify, because its mtime differs from its ctime.
+    private boolean isDatabase(Doubtful file) {
+        Stamp stamp = file.item().stamp();
+        try {
+            return stamp.mtimeNanos() == stamp.ctimeNanos()
+                    && DatabaseFiles.isPossibleSize(stamp.sizeBytes())
+                    && new DatabaseFiles(folder, file.path()).exists();
+        } catch (IOException unreadable) {
+            return false;
+        }
     }
 
     /// Corrects the index records of the changed files, so that reconciliation reverts the damage and proposes

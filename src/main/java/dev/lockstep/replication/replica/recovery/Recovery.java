@@ -132,8 +132,8 @@ public final class Recovery implements TurnTaker {
     }
 
     /// Marks the files that a power loss has damaged as outdated, so that reconciliation replaces them.
-    /// @param isScanned false if more files will be read once the scanned ones have left the memory
     ///
+    /// @param isScanned false if more files will be read once the scanned ones have left the memory
     /// @return false while files are still being examined. Reconciliation must not run during that time
     public boolean markDamaged(boolean isScanned, long nowNanos) {
         AfterPowerLoss loss = Objects.requireNonNull(afterPowerLoss);

@@ -7,7 +7,8 @@
 /// older state. docs/durability.md describes the same behavior for administrators.
 ///
 /// May use `catalog`, `catalog.records`, `content`, `content.read`, `folder`, `folder.metadata`, `index`,
-/// `materialize`, `owners`, `reconcile`, `replica.core`, `scan`, `scan.compare`, `scan.observed` and `transfer`.
+/// `materialize`, `owners`, `reconcile`, `replica.core`, `scan`, `scan.compare`, `scan.observed`, `sqlite` and
+/// `transfer`.
 @NullMarked
 package dev.lockstep.replication.replica.recovery;
 

@@ -10,7 +10,7 @@ import dev.lockstep.cluster.members.LocalStore;
 import dev.lockstep.cluster.members.Peers;
 import dev.lockstep.disk.state.DurableFiles;
 import dev.lockstep.disk.state.Machine;
-import dev.lockstep.disk.state.PortCheck;
+import dev.lockstep.disk.state.PortHolder;
 import dev.lockstep.disk.state.PortPurpose;
 import dev.lockstep.disk.state.StateDirectory;
 import dev.lockstep.interfaces.cli.client.ApiClient;
@@ -63,7 +63,7 @@ class ExitCodeTest {
     void portInUseIsARetryableFailure() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Address address = new Address("127.0.0.1", taken.getLocalPort());
-            assertThat(code(() -> PortCheck.requireFree(PortPurpose.HTTP, address)))
+            assertThat(code(() -> PortHolder.real().requireFree(PortPurpose.HTTP, address)))
                     .isEqualTo(ExitCode.FAILED);
         }
     }
