@@ -175,6 +175,15 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="LockstepHistoryPrunedEarly", alertstate="firing"})
         eval_time: 7m
         exp_samples: [{labels: '{instance="west2"}', value: 1}]
+  - name: a database that lags raises an alert, but its usual pause does not
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_database_lag_seconds{instance="west1"}', values: '0+60x20'}
+      - {series: 'lockstep_database_lag_seconds{instance="east1"}', values: '240x20'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="LockstepDatabaseLagging", alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{labels: '{instance="west1"}', value: 1}]
   - name: new conflict copies raise an alert, but old conflict copies do not
     interval: 1m
     input_series:

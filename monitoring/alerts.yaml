@@ -127,6 +127,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has pruned the last versions of files before history-age (limit: {{ $labels.limit }})."
           description: Raise the limit or add disk space. `lockstep status` shows how far back the history reaches (docs/history.md).
+      - alert: LockstepDatabaseLagging
+        expr: lockstep_folder_database_lag_seconds > 600 or on (instance) lockstep_database_lag_seconds > 600
+        labels: {severity: warning}
+        annotations:
+          summary: "A SQLite transaction has waited on {{ $labels.instance }} for more than ten minutes."
+          description: Run `lockstep status` on that server (docs/databases.md).
       - alert: LockstepNewConflicts
         expr: lockstep_folder_conflict_copies - min_over_time(lockstep_folder_conflict_copies[15m]) > 0 or on (instance) lockstep_conflict_copies - min_over_time(lockstep_conflict_copies[15m]) > 0
         labels: {severity: info}

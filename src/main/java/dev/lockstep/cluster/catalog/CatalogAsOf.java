@@ -20,6 +20,7 @@ import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.SpillingMap;
 import dev.lockstep.disk.index.SpillingSet;
 import dev.lockstep.disk.index.Workspace;
+import dev.lockstep.disk.sqlite.DatabaseFiles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ public final class CatalogAsOf {
     private final StoreView now;
     private final long since;
     private final boolean isThinned;
+    private final boolean hasImages;
 
     /// The entries that changed after the log index `since`. Each entry id maps to the position of the journal
     /// record that describes the first of those changes.
@@ -53,6 +55,7 @@ public final class CatalogAsOf {
     CatalogAsOf(StoreView now, long since, @Nullable NodeId node, Predicate<JournalLine> only, Workspace.Scope scope) {
         this.now = now;
         this.since = since;
+        this.hasImages = now.format() >= CommandCodec.DATABASES;
         this.isThinned = since < now.journalSince();
         this.undone = scope.map(Codec.ENTRY, Codec.REVISION);
         this.names = scope.map(Codec.BYTES, Codec.ENTRY);
@@ -174,7 +177,7 @@ public final class CatalogAsOf {
             throw new IllegalStateException("a record is missing from the journal");
         }
         return Journal.before(stored)
-                .map(entry -> now.format() < CommandCodec.DATABASES ? entry : withKeptImage(entry))
+                .map(entry -> hasImages ? withKeptImage(entry) : entry)
                 .orElse(null);
     }
 
@@ -182,7 +185,8 @@ public final class CatalogAsOf {
     private Bytes withKeptImage(Bytes stored) {
         Entry entry = RecordCodec.entry(stored);
         List<HistoryRecord> old = new ArrayList<>();
-        if (entry.content() instanceof Content.File
+        if (entry.content() instanceof Content.File file
+                && DatabaseFiles.isPossibleSize(file.sizeBytes())
                 && now.records().get(Keys.history(entry.id(), entry.revision())) == null) {
             new HistoryReader(now.records()).addSuperseded(entry.id(), old);
         }
