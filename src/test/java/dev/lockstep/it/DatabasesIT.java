@@ -36,10 +36,7 @@ final class DatabasesIT {
 
             assertThat(area.on(2)).isDirectoryNotContaining("glob:**-wal");
             assertThat(rows(area.on(2), "app.db")).isEqualTo("a");
-            assertThat(cluster.node(2)
-                            .httpApi()
-                            .delete("/v1/files/" + area.name() + "/app.db")
-                            .body())
+            assertThat(cluster.node(2).httpApi().delete(area.name() + "/app.db").body())
                     .contains("in use on node1");
 
             Shell.in(area.on(2), "sqlite3 -cmd '.timeout 9000' app.db \"insert into t values ('b')\"");

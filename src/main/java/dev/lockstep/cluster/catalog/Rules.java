@@ -141,7 +141,8 @@ final class Rules {
     /// directory, because a directory can have children. Such a change is also treated as a creation.
     private Outcome put(Change.Put put) {
         Entry entry = put.entry().map(tree::entry).orElse(null);
-        boolean isEdit = entry != null && isSameKind(entry.content(), put.content());
+        boolean isEdit =
+                entry != null && entry.content().isDirectory() == put.content().isDirectory();
         if (entry != null && isEdit) {
             boolean isLeftBehind =
                     !entry.content().equals(put.content()) && isDiscarded(put, () -> names.path(CatalogName.of(entry)));
@@ -474,9 +475,5 @@ final class Rules {
             throw new IllegalStateException("the entry to be moved does not exist: " + id);
         }
         return entry;
-    }
-
-    private static boolean isSameKind(Content one, Content other) {
-        return one.isDirectory() == other.isDirectory();
     }
 }

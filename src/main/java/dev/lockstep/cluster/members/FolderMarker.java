@@ -188,9 +188,7 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         try {
             from.rename(staged, folder, file, RenameMode.REPLACE);
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.OTHER_DEVICE) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.OTHER_DEVICE);
             if (folder.stat(file) != null) {
                 folder.unlink(file);
             }

@@ -77,7 +77,7 @@ public final class GrowingCopies {
     private record Copy(RelativePath file, NavigableMap<Long, MessageDigest> stops) {
         boolean has(Content.File content) {
             MessageDigest stop = stops.get(content.sizeBytes());
-            return stop != null && digest(stop).equals(content.digest());
+            return stop != null && Digest.finish(Digest.continuing(stop)).equals(content.digest());
         }
     }
 
@@ -278,10 +278,6 @@ public final class GrowingCopies {
         digester.update(bytes.array());
         Content.File reached = new Content.File(Digest.finish(digester), end);
         return copy.has(reached) ? new Tail(bytes.flip(), reached) : null;
-    }
-
-    private static Digest digest(MessageDigest stop) {
-        return Digest.finish(Digest.continuing(stop));
     }
 
     private synchronized @Nullable Copy copy(EntryId entry) {

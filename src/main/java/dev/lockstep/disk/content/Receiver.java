@@ -55,7 +55,6 @@ public final class Receiver implements AutoCloseable {
 
     /// Thrown if all bytes were received, but their digest or size differs from the expected content.
     public static final class DigestMismatch extends IOException {
-
         private DigestMismatch(Content.File expected) {
             super("the received bytes do not match the expected digest " + expected.digest());
         }

@@ -192,7 +192,6 @@ public final class Staging {
         return beside.child(Name.of(TREE + directory.id().value() + "-" + incarnation + "." + ++count));
     }
 
-    /// Returns the staging directory that is on the same disk as the given location.
     private Location directory(Location of, long device) throws IOException {
         return device == Inode.ROOT.device() || !of.isInFolder()
                 ? beside

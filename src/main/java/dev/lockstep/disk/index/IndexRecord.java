@@ -32,20 +32,6 @@ public record IndexRecord(
         Stamp stamp,
         boolean isSettled,
         Writer writer) {
-    /// Creates the record of a file that no program has open for writing.
-    public IndexRecord(
-            EntryId id,
-            Inode inode,
-            DiskName diskName,
-            Content content,
-            Revision revision,
-            Attributes attributes,
-            boolean isSpare,
-            Optional<Intent> intent,
-            Stamp stamp,
-            boolean isSettled) {
-        this(id, inode, diskName, content, revision, attributes, isSpare, intent, stamp, isSettled, Writer.NONE);
-    }
 
     /// The name and the attributes that this node is about to give the file.
     ///

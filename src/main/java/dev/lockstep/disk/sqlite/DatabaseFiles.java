@@ -117,9 +117,7 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
         try (FileHandle file = root.openRead(path)) {
             return file.hasOpenWriters();
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.PERMISSION && refused.errno() != Errno.UNSUPPORTED) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.PERMISSION, Errno.UNSUPPORTED);
             return false;
         }
     }
@@ -156,9 +154,7 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
         try {
             return stat(file) == null ? null : root.openRead(file);
         } catch (FolderException refused) {
-            if (refused.errno() != Errno.NOT_FOUND) {
-                throw refused;
-            }
+            refused.rethrowUnless(Errno.NOT_FOUND);
             return null;
         }
     }

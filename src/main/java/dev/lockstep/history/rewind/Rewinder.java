@@ -244,7 +244,6 @@ public final class Rewinder {
 
     /// Wraps a checked exception, so that it can be thrown out of the function passed to [Catalog#walk].
     private static final class Failure extends RuntimeException {
-
         private Failure(Exception cause) {
             super(cause);
         }

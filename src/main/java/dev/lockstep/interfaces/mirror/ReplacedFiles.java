@@ -98,9 +98,7 @@ final class ReplacedFiles {
             }
             disk.state().rmdir(stored);
         } catch (FolderException failure) {
-            if (failure.errno() != Errno.PERMISSION) {
-                throw failure;
-            }
+            failure.rethrowUnless(Errno.PERMISSION);
             // The directory contains entries of another user, so it can only be moved as a whole.
             keep(stored, path);
         }

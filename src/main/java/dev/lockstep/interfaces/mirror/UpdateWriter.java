@@ -112,9 +112,7 @@ final class UpdateWriter {
             }
         } catch (FolderException failure) {
             // File systems such as FAT have no modes.
-            if (failure.errno() != Errno.PERMISSION && failure.errno() != Errno.UNSUPPORTED) {
-                throw failure;
-            }
+            failure.rethrowUnless(Errno.PERMISSION, Errno.UNSUPPORTED);
         }
         return existing(root, path);
     }

@@ -17,6 +17,7 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.IndexStore;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.index.Writer;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -117,7 +118,8 @@ final class LegacyIndex {
                 false,
                 Optional.empty(),
                 stamp,
-                held.isSettled());
+                held.isSettled(),
+                Writer.NONE);
     }
 
     private @Nullable Directory directory(EntryId id) {

@@ -1,13 +1,12 @@
 package dev.lockstep.interfaces.node;
 
 import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.cluster.catalog.rocksdb.DamagedCatalog;
 import dev.lockstep.cluster.catalog.rocksdb.RocksStore;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.index.FolderIndex;
-import dev.lockstep.disk.index.rocksdb.DamagedIndex;
 import dev.lockstep.disk.index.rocksdb.RocksIndexStore;
 import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.disk.state.RocksDatabase.DamagedStore;
 import dev.lockstep.disk.state.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +26,7 @@ record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<Strin
         Path path = directory.part("catalog");
         try {
             return new Catalog(RocksStore.open(path, isAfterPowerLoss));
-        } catch (DamagedCatalog damaged) {
+        } catch (DamagedStore damaged) {
             putAside(path, aside(path));
             tell.accept("the catalog is damaged (" + damaged.getMessage()
                     + "): it will be rebuilt from the log. The damaged catalog was moved to " + aside(path));
@@ -51,7 +50,7 @@ record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<Strin
         RocksIndexStore opened;
         try {
             opened = isAfterPowerLoss ? RocksIndexStore.openAfterPowerLoss(path) : RocksIndexStore.open(path);
-        } catch (DamagedIndex damaged) {
+        } catch (DamagedStore damaged) {
             putAside(path, aside(path));
             tell.accept("the folder index is damaged (" + damaged.getMessage()
                     + "): it will be rebuilt from the folder; the damaged index was moved to " + aside(path));

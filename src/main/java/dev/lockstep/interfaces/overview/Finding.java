@@ -41,6 +41,15 @@ final class Finding {
         this.when = tone == Severity.LATER ? CAN_WAIT : null;
     }
 
+    Finding advise(String step) {
+        return advise(step, null);
+    }
+
+    Finding advise(String step, @Nullable String command) {
+        steps.add(new Verdict.Advice(step, command, null));
+        return this;
+    }
+
     Verdict verdict(List<String> also) {
         return new Verdict(kind, tone.text(), node, since, title, when, text, steps, warning, done, total, also);
     }

@@ -31,8 +31,7 @@ final class SetupFindings {
                 Words.list(addresses) + (addresses.size() == 1 ? " belongs" : " belong") + " to another cluster.",
                 "These machines have the same secret and are in the list of lockstep up --with, but they have formed a"
                         + " separate cluster (a split brain). No files are exchanged between the two clusters.");
-        draft.steps.add(Verdict.Advice.of("Let the machines of one cluster join the other; see docs/up.md."));
-        return draft;
+        return draft.advise("Let the machines of one cluster join the other; see docs/up.md.");
     }
 
     private static Finding staleMount(MemberFacts member) {

@@ -1,7 +1,6 @@
 package dev.lockstep.interfaces.overview;
 
 import dev.lockstep.base.wire.Wire;
-import dev.lockstep.interfaces.overview.Verdict.Advice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,12 +35,9 @@ final class StorageFindings {
                 "The data was stored only on servers that have left the cluster. All other files are replicated as"
                         + " usual.");
         draft.node = member.node();
-        draft.steps.add(
-                new Advice("To list the affected files, run this on " + member.node() + ":", "lockstep status", null));
-        draft.steps.add(
-                Advice.of("For each affected file, do one of the following: copy it from a server that has left the"
-                        + " cluster, restore an older version, or delete it."));
-        return draft;
+        draft.advise("To list the affected files, run this on " + member.node() + ":", "lockstep status");
+        return draft.advise("For each affected file, do one of the following: copy it from a server that has left the"
+                + " cluster, restore an older version, or delete it.");
     }
 
     private static Finding fewHolders(ClusterFacts facts) {
@@ -59,9 +55,8 @@ final class StorageFindings {
                         + " single disk failure can"
                         + " destroy the last copy.");
         if (isLasting) {
-            draft.steps.add(Advice.of(
-                    "If a large file is being transferred, wait. Otherwise, check that the servers have free disk"
-                            + " space and can reach each other."));
+            draft.advise("If a large file is being transferred, wait. Otherwise, check that the servers have free disk"
+                    + " space and can reach each other.");
         }
         draft.warning = "Do not remove a server until the copying has finished.";
         return draft;
@@ -77,9 +72,8 @@ final class StorageFindings {
                 "A file is not replicated until a majority of the servers can store it. Reason: "
                         + member.report().getNoRoomReason() + ".");
         draft.node = member.node();
-        draft.steps.add(Advice.of("Free some disk space, or move the file out of the folder. Replication resumes"
-                + " automatically within seconds."));
-        return draft;
+        return draft.advise("Free some disk space, or move the file out of the folder. Replication resumes"
+                + " automatically within seconds.");
     }
 
     private static Finding full(MemberFacts member) {
@@ -92,9 +86,8 @@ final class StorageFindings {
                         + " cannot be written to that disk. The other nodes have these entries, and " + member.node()
                         + " still takes part in the cluster.");
         draft.node = member.node();
-        draft.steps.add(Advice.of(
-                "Free some disk space on " + member.node() + ". Replication resumes automatically within seconds."));
-        return draft;
+        return draft.advise(
+                "Free some disk space on " + member.node() + ". Replication resumes automatically within seconds.");
     }
 
     private static Finding nearlyFull(MemberFacts member, ClusterFacts facts) {
@@ -108,7 +101,6 @@ final class StorageFindings {
                                 : " are free, and old versions have already been pruned. The disk will soon be too"
                                         + " full for new files."));
         draft.node = member.node();
-        draft.steps.add(Advice.of("Free some disk space on " + member.node() + ", or give it a larger disk."));
-        return draft;
+        return draft.advise("Free some disk space on " + member.node() + ", or give it a larger disk.");
     }
 }

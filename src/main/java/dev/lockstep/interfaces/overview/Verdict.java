@@ -135,9 +135,8 @@ public record Verdict(
         draft.since = away.heardMillis();
         draft.steps.add(
                 start("Check that the machine is running and reachable. If it is, start Lockstep on it", away, facts));
-        draft.steps.add(Advice.of(
-                "If the machine will be offline for weeks, continue with one server (see docs/two-servers.md)."));
-        return draft;
+        return draft.advise(
+                "If the machine will be offline for weeks, continue with one server (see docs/two-servers.md).");
     }
 
     private static Finding minority(ClusterFacts facts) {
@@ -156,8 +155,7 @@ public record Verdict(
         draft.since = silent.stream().mapToLong(MemberFacts::heardMillis).max().orElse(facts.nowMillis());
         long first = silent.stream().mapToLong(MemberFacts::heardMillis).min().orElse(0);
         if (silent.size() > 1 && draft.since - first < SAME_MOMENT_MILLIS) {
-            draft.steps.add(Advice.of(
-                    Words.list(names(silent)) + " stopped responding at the same time. Check the network first."));
+            draft.advise(Words.list(names(silent)) + " stopped responding at the same time. Check the network first.");
         }
         String which = silent.size() == 1
                 ? silent.getFirst().node()
@@ -222,11 +220,9 @@ public record Verdict(
                 "The transactions on " + member.node() + " do not reach the other copies of the database.");
         draft.when = "Act now.";
         draft.node = member.node();
-        draft.steps.add(new Advice(
+        return draft.advise(
                 "Run its application on one server only (see docs/databases.md). To find the database, run:",
-                on(member, facts, "lockstep status"),
-                null));
-        return draft;
+                on(member, facts, "lockstep status"));
     }
 
     private static Finding loose(MemberFacts member, ClusterFacts facts) {
@@ -236,11 +232,9 @@ public record Verdict(
                 "A directory added with lockstep place on " + member.node() + " is no longer replicated.",
                 "The directory is not mounted into the folder, so it neither sends nor receives changes.");
         draft.node = member.node();
-        draft.steps.add(new Advice(
+        return draft.advise(
                 "To find out which directory is affected and how to fix it, run:",
-                on(member, facts, "sudo lockstep doctor"),
-                null));
-        return draft;
+                on(member, facts, "sudo lockstep doctor"));
     }
 
     private static Finding halted(MemberFacts member, ClusterFacts facts) {
@@ -260,26 +254,23 @@ public record Verdict(
                         ? "Nothing was deleted on the other nodes. The most common cause is a disk that is not mounted."
                         : "Nothing is deleted on the other nodes. Reason: " + report.getDeletionsHalted() + ".");
         draft.node = member.node();
-        draft.steps.add(new Advice(
+        draft.advise(
                 isMissing
                         ? "If the files should still exist, mount their disk on " + member.node() + "."
                         : "Mount the disk on " + member.node() + ", or move the folder back to its original path.",
-                on(member, facts, "findmnt -T " + report.getFolder()),
-                null));
+                on(member, facts, "findmnt -T " + report.getFolder()));
         if (isMissing) {
-            draft.steps.add(new Advice(
+            draft.advise(
                     "If the files are lost, fetch them from the other nodes by running this on " + member.node() + ":",
-                    on(member, facts, "lockstep resume --restore"),
-                    null));
+                    on(member, facts, "lockstep resume --restore"));
         }
         // The user may have removed the files or their disk on purpose. For that case, also suggest the
         // command that deletes the files on all nodes.
         if (isMissing || report.getDeletionsHalted().endsWith(RESUME)) {
-            draft.steps.add(new Advice(
+            draft.advise(
                     "If the files were deleted on purpose, confirm the deletion on " + member.node()
                             + ". The files are kept in the history.",
-                    on(member, facts, RESUME),
-                    null));
+                    on(member, facts, RESUME));
         }
         return draft;
     }
@@ -292,15 +283,12 @@ public record Verdict(
                 "The folder has outdated files. Changes on " + member.node()
                         + " are not replicated until you run one of the following commands.");
         draft.node = member.node();
-        draft.steps.add(new Advice(
+        draft.advise(
                 "To bring the folder up to date and keep its local edits, run this on " + member.node() + ":",
-                on(member, facts, "lockstep resume --restore"),
-                null));
-        draft.steps.add(new Advice(
+                on(member, facts, "lockstep resume --restore"));
+        return draft.advise(
                 "To roll all nodes back to the older state, run this instead. The newer files are kept in the history.",
-                on(member, facts, "lockstep resume --rollback"),
-                null));
-        return draft;
+                on(member, facts, "lockstep resume --rollback"));
     }
 
     private static Finding refused(MemberFacts member) {
@@ -311,9 +299,8 @@ public record Verdict(
                 MemberCondition.entries(report.getRefused()) + " cannot be written on " + member.node() + ".",
                 "The other nodes have these entries. Reason: " + report.getRefusal() + ".");
         draft.node = member.node();
-        draft.steps.add(
-                Advice.of("Fix the cause on " + member.node() + ". Replication resumes automatically within seconds."));
-        return draft;
+        return draft.advise(
+                "Fix the cause on " + member.node() + ". Replication resumes automatically within seconds.");
     }
 
     private static Finding hasWatchProblem(MemberFacts member, ClusterFacts facts) {
@@ -349,8 +336,7 @@ public record Verdict(
                         + " drops large packets (an MTU problem).");
         draft.node = member.node();
         draft.since = facts.nowMillis() - millis;
-        draft.steps.add(new Advice("To test its network links, run:", on(member, facts, "sudo lockstep doctor"), null));
-        return draft;
+        return draft.advise("To test its network links, run:", on(member, facts, "sudo lockstep doctor"));
     }
 
     private static String on(MemberFacts member, ClusterFacts facts, String command) {

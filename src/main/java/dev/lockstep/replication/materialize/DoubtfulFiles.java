@@ -13,6 +13,7 @@ import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.index.Writer;
 import dev.lockstep.replication.scan.compare.Background;
 import java.io.IOException;
 import java.time.Duration;
@@ -266,7 +267,8 @@ public final class DoubtfulFiles {
                 true,
                 Optional.empty(),
                 main.stamp(),
-                false);
+                false,
+                Writer.NONE);
         index.put(late);
         try {
             Renames.toFree(displaced.file(), to);

@@ -20,6 +20,7 @@ import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.index.Writer;
 import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.reconcile.Step;
@@ -146,7 +147,6 @@ public final class NewEntries {
         return placed(one.record(), at.root().stat(at.path()));
     }
 
-    /// Renames a staged file into the folder, and returns the result of [Renames#toFree].
     private boolean rename(NewFile one) throws IOException {
         try {
             return Renames.toFree(one.file().at(), one.at());
@@ -231,7 +231,8 @@ public final class NewEntries {
                 false,
                 Optional.empty(),
                 stamp,
-                !(entry.content() instanceof Content.File));
+                !(entry.content() instanceof Content.File),
+                Writer.NONE);
     }
 
     /// Updates the index record with the new ctime that the rename has caused. If size, mtime, owner or

@@ -825,7 +825,6 @@ public final class CloseOrder {
         return true;
     }
 
-    /// Returns whether the scanned version of the file is neither proposed nor recorded in the folder index.
     private boolean isUnproposed(ClosedFile file) {
         Item item = file.item;
         IndexRecord known = item == null

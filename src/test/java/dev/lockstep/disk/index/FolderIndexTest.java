@@ -132,7 +132,8 @@ final class FolderIndexTest {
                 random.nextInt(5) == 0,
                 Optional.empty(),
                 new Stamp(isDirectory ? Kind.DIRECTORY : Kind.FILE, 0, file, 0, bytes.size(), 0, 0, 0644, 1, 0, 0),
-                random.nextBoolean());
+                random.nextBoolean(),
+                Writer.NONE);
     }
 
     /// Returns the inode of the test file with the given number. The two files with the highest numbers are hard

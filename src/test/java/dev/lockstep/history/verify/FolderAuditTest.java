@@ -12,6 +12,7 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.IndexStore;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.MemoryIndexStore;
+import dev.lockstep.disk.index.Writer;
 import dev.lockstep.history.retention.Edited;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +56,8 @@ final class FolderAuditTest {
                         false,
                         Optional.empty(),
                         stamp,
-                        true));
+                        true,
+                        Writer.NONE));
             }
             Files.delete(folder.resolve("f" + (files - 1)));
             FolderAudit audit = new FolderAudit(edited.node, edited.catalog, new FolderIndex(store), root);

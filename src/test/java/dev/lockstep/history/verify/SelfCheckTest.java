@@ -17,6 +17,7 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.MemoryIndexStore;
+import dev.lockstep.disk.index.Writer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +93,8 @@ final class SelfCheckTest {
                 false,
                 Optional.empty(),
                 stamp,
-                true));
+                true,
+                Writer.NONE));
     }
 
     private void start(Duration every) {

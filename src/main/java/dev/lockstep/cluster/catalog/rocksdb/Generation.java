@@ -3,7 +3,7 @@ package dev.lockstep.cluster.catalog.rocksdb;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
-import dev.lockstep.disk.state.FullCompaction;
+import dev.lockstep.disk.state.RocksDatabase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,12 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.BlockBasedTableConfig;
-import org.rocksdb.BloomFilter;
-import org.rocksdb.CompressionType;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -25,7 +20,6 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
-import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -33,23 +27,16 @@ import org.rocksdb.WriteOptions;
 /// counting. The database closes once [#retire] has been called, all pins are closed, and all running calls have
 /// returned. Thread-safe.
 final class Generation {
-    private static final long BLOCK_CACHE_BYTES = 8 << 20;
-    private static final long WRITE_BUFFER_BYTES = 8 << 20;
-    private static final int WRITE_BUFFERS_MAX = 2;
     private static final long TABLE_BYTES = 16 << 20;
     private static final int OPEN_FILES_MAX = 256;
     private static final int LOG_FILE_BYTES_MAX = 1 << 20;
-    private static final int LOG_FILES_MAX = 2;
-    private static final int BLOOM_BITS_PER_KEY = 10;
     private static final Polling FOR_READERS =
             Polling.every(Duration.ofMillis(20)).atMost(Duration.ofSeconds(10));
 
     private final Path directory;
-    private final LRUCache cache = new LRUCache(BLOCK_CACHE_BYTES);
-    private final BloomFilter bloom = new BloomFilter(BLOOM_BITS_PER_KEY);
-    private final Options options;
-    private final ReadOptions reading = new ReadOptions().setVerifyChecksums(true);
-    private final WriteOptions unsynced = new WriteOptions();
+    private final RocksDatabase rocks;
+    private final ReadOptions reading;
+    private final WriteOptions unsynced;
     private final RocksDB database;
 
     /// The reference count, guarded by `this`. [RocksStore] holds one reference until it calls [#retire].
@@ -57,70 +44,33 @@ final class Generation {
 
     private boolean isRetired;
 
-    private Generation(Path directory, boolean isNew, WALRecoveryMode recovery) throws IOException {
+    private Generation(Path directory, boolean isNew, boolean isAfterPowerLoss) throws IOException {
         this.directory = directory;
-        options = options(cache, bloom)
+        Options options = new Options()
                 .setCreateIfMissing(isNew)
                 .setErrorIfExists(isNew)
-                .setWalRecoveryMode(recovery);
-        RocksDB opened = null;
-        try {
-            opened = RocksDB.open(options, directory.toString());
-            opened.verifyChecksum();
-        } catch (RocksDBException failed) {
-            if (opened != null) {
-                opened.close();
-            }
-            release();
-            IOException failure = failure("open", failed);
-            throw DamagedCatalog.isDamage(failed)
-                    ? new DamagedCatalog(String.valueOf(failure.getMessage()), failed)
-                    : failure;
-        }
-        database = opened;
+                .setTargetFileSizeBase(TABLE_BYTES)
+                .setMaxOpenFiles(OPEN_FILES_MAX)
+                .setMaxBackgroundJobs(2)
+                .setMaxLogFileSize(LOG_FILE_BYTES_MAX)
+                .setStatsDumpPeriodSec(0)
+                .setStatsPersistPeriodSec(0);
+        rocks = new RocksDatabase(directory, options, isAfterPowerLoss, "cannot open the catalog in");
+        database = rocks.api();
+        reading = new ReadOptions().setVerifyChecksums(true);
+        unsynced = new WriteOptions();
     }
 
     /// Opens a database that [#create] has created.
     ///
-    /// @param isAfterPowerLoss whether to open the database even if the end of its write-ahead log is damaged,
-    ///     which loses the newest commits
     /// @throws IOException if the database is missing, damaged or in use, or if the disk fails
     static Generation open(Path directory, boolean isAfterPowerLoss) throws IOException {
-        return new Generation(
-                directory,
-                false,
-                isAfterPowerLoss ? WALRecoveryMode.PointInTimeRecovery : WALRecoveryMode.TolerateCorruptedTailRecords);
+        return new Generation(directory, false, isAfterPowerLoss);
     }
 
     static Generation create(Path directory) throws IOException {
         Files.createDirectories(directory);
-        return new Generation(directory, true, WALRecoveryMode.TolerateCorruptedTailRecords);
-    }
-
-    private static Options options(LRUCache cache, BloomFilter bloom) {
-        // Bloom filters are kept outside the block cache. The filter of a large table does not fit into the
-        // cache, and would be read from disk again for every key.
-        BlockBasedTableConfig table =
-                new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(bloom);
-        return new Options()
-                .setParanoidChecks(true)
-                .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setTableFormatConfig(table)
-                .setWriteBufferSize(WRITE_BUFFER_BYTES)
-                .setMaxWriteBufferNumber(WRITE_BUFFERS_MAX)
-                .setMaxTotalWalSize(WRITE_BUFFERS_MAX * WRITE_BUFFER_BYTES)
-                .setTargetFileSizeBase(TABLE_BYTES)
-                .setMaxOpenFiles(OPEN_FILES_MAX)
-                // By default, RocksDB divides the limit of open files among 64 cache shards, so each shard holds
-                // very few table files. The files then keep evicting each other, and each reopened file has to
-                // reload its index and filter. Use a single shard.
-                .setTableCacheNumshardbits(0)
-                .setMaxBackgroundJobs(2)
-                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                .setMaxLogFileSize(LOG_FILE_BYTES_MAX)
-                .setKeepLogFileNum(LOG_FILES_MAX)
-                .setStatsDumpPeriodSec(0)
-                .setStatsPersistPeriodSec(0);
+        return new Generation(directory, true, false);
     }
 
     OrderedStore.Records records() {
@@ -188,7 +138,7 @@ final class Generation {
                 return oldest == 0 || oldest >= sequence;
             });
             if (isUnpinned) {
-                FullCompaction.run(database, directory);
+                rocks.compact();
             }
             return isUnpinned;
         } catch (RocksDBException failed) {
@@ -229,16 +179,9 @@ final class Generation {
                 return;
             }
         }
-        database.close();
-        release();
-    }
-
-    private void release() {
-        options.close();
+        rocks.close();
         reading.close();
         unsynced.close();
-        bloom.close();
-        cache.close();
     }
 
     private IOException failure(String operation, RocksDBException failed) {

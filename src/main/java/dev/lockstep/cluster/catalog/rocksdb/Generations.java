@@ -2,6 +2,7 @@ package dev.lockstep.cluster.catalog.rocksdb;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.disk.state.RocksDatabase.DamagedStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ record Generations(Path directory) {
         boolean isFounded = Files.exists(directory.resolve(CURRENT));
         boolean isBeingFounded = Files.exists(directory.resolve(NEXT));
         if (!isFounded && !isBeingFounded && !generations().isEmpty()) {
-            throw new DamagedCatalog(
+            throw new DamagedStore(
                     "the file that points to the catalog database is missing: " + directory.resolve(CURRENT), null);
         }
         return isFounded;
@@ -49,7 +50,7 @@ record Generations(Path directory) {
     Path current() throws IOException {
         String name = Files.readString(directory.resolve(CURRENT), StandardCharsets.US_ASCII);
         if (!name.matches(PREFIX + "[0-9]{1,9}")) {
-            throw new DamagedCatalog(
+            throw new DamagedStore(
                     "the file that points to the catalog database is damaged: " + directory.resolve(CURRENT), null);
         }
         return directory.resolve(name);

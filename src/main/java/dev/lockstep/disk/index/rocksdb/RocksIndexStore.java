@@ -2,30 +2,25 @@ package dev.lockstep.disk.index.rocksdb;
 
 import dev.lockstep.disk.index.IndexStore;
 import dev.lockstep.disk.index.IndexStore.Write;
-import dev.lockstep.disk.state.FullCompaction;
+import dev.lockstep.disk.state.RocksDatabase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.BlockBasedTableConfig;
-import org.rocksdb.BloomFilter;
-import org.rocksdb.CompressionType;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
-import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -35,9 +30,6 @@ import org.rocksdb.WriteOptions;
 /// A call on a closed database would crash the process. Closing therefore waits for running calls, and later
 /// calls throw an exception. Thread-safe.
 public final class RocksIndexStore implements IndexStore {
-    private static final long CACHE_BYTES = 8 << 20;
-    private static final long WRITE_BUFFER_BYTES = 8 << 20;
-    private static final int BLOOM_BITS = 10;
     /// To reach a key, an iterator first steps through at most this number of records. If the key is further
     /// away, the iterator seeks to it.
     private static final int NEXT_MAX = 8;
@@ -46,9 +38,7 @@ public final class RocksIndexStore implements IndexStore {
     private static final int KEY_BYTES_MAX = 1024;
 
     private final Path directory;
-    private final LRUCache cache;
-    private final BloomFilter bloom;
-    private final Options options;
+    private final RocksDatabase rocks;
     private final WriteOptions writeOptions;
     private final RocksDB db;
     /// Closing takes the write lock, all other calls the read lock.
@@ -58,44 +48,10 @@ public final class RocksIndexStore implements IndexStore {
     private RocksIndexStore(Path directory, boolean isAfterPowerLoss) throws IOException {
         this.directory = directory;
         RocksDB.loadLibrary();
-        this.cache = new LRUCache(CACHE_BYTES);
-        this.bloom = new BloomFilter(BLOOM_BITS);
-        BlockBasedTableConfig table =
-                new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(bloom);
-        this.options = new Options()
-                .setCreateIfMissing(true)
-                .setParanoidChecks(true)
-                .setWalRecoveryMode(
-                        isAfterPowerLoss
-                                ? WALRecoveryMode.PointInTimeRecovery
-                                : WALRecoveryMode.TolerateCorruptedTailRecords)
-                .setWriteBufferSize(WRITE_BUFFER_BYTES)
-                .setMaxWriteBufferNumber(2)
-                .setMaxTotalWalSize(2 * WRITE_BUFFER_BYTES)
-                .setKeepLogFileNum(2)
-                .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                .setMaxOpenFiles(64)
-                // By default, RocksDB divides the limit on open files among 64 cache shards, so each shard holds
-                // very few tables. Tables in the same shard then evict each other, and a read has to reload a
-                // table's index and Bloom filter.
-                .setTableCacheNumshardbits(0)
-                .setTableFormatConfig(table);
+        Options options = new Options().setCreateIfMissing(true).setMaxOpenFiles(64);
+        this.rocks = new RocksDatabase(directory, options, isAfterPowerLoss, "folder index");
+        this.db = rocks.api();
         this.writeOptions = new WriteOptions();
-        RocksDB opened = null;
-        try {
-            opened = RocksDB.open(options, directory.toString());
-            opened.verifyChecksum();
-        } catch (RocksDBException refused) {
-            if (opened != null) {
-                opened.close();
-            }
-            release();
-            throw DamagedIndex.isDamage(refused)
-                    ? new DamagedIndex(directory, refused)
-                    : new IOException("folder index " + directory + ": " + refused.getMessage(), refused);
-        }
-        this.db = opened;
     }
 
     public static RocksIndexStore open(Path directory) throws IOException {
@@ -251,8 +207,7 @@ public final class RocksIndexStore implements IndexStore {
         try {
             action.run();
         } catch (RocksDBException failure) {
-            throw new IOException(
-                    "folder index " + directory + ": " + operation + ": " + failure.getMessage(), failure);
+            throw Objects.requireNonNull(failed(operation, failure).getCause());
         } finally {
             leave();
         }
@@ -290,7 +245,7 @@ public final class RocksIndexStore implements IndexStore {
 
     @Override
     public void purge() throws IOException {
-        run("compact", () -> FullCompaction.run(db, directory));
+        run("compact", rocks::compact);
     }
 
     @Override
@@ -298,17 +253,10 @@ public final class RocksIndexStore implements IndexStore {
         isClosed = true;
         uses.writeLock().lock();
         try {
-            db.close();
-            release();
+            rocks.close();
+            writeOptions.close();
         } finally {
             uses.writeLock().unlock();
         }
-    }
-
-    private void release() {
-        writeOptions.close();
-        options.close();
-        bloom.close();
-        cache.close();
     }
 }

@@ -162,16 +162,6 @@ public final class ApiOptions {
         return guarded(() -> work.with(connect()));
     }
 
-    /// The body of a command, which runs with a client for each reachable node on this machine.
-    @FunctionalInterface
-    public interface WorkOnAll {
-        int with(List<ApiClient> clients) throws IOException, InterruptedException;
-    }
-
-    public int runOnAll(WorkOnAll work) throws InterruptedException {
-        return guarded(() -> work.with(connectAll()));
-    }
-
     @FunctionalInterface
     public interface Guarded {
         int run() throws IOException, InterruptedException;

@@ -170,7 +170,6 @@ public final class InstalledService {
         }
     }
 
-    /// Returns the systemd invocation ID of the current or most recent run of the service.
     private static String invocation() throws InterruptedException {
         return tryToRun("systemctl", "show", "--property=InvocationID", "--value", UNIT);
     }

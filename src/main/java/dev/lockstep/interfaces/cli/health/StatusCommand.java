@@ -65,7 +65,7 @@ public final class StatusCommand implements Callable<Integer> {
         if (asked != null) {
             return api.run(client -> printPath(client, asked));
         }
-        int code = isJson ? api.run(this::printJson) : api.runOnAll(this::printText);
+        int code = isJson ? api.run(this::printJson) : ApiOptions.guarded(() -> printText(api.connectAll()));
         boolean isJudged = isCheck && !api.isOneNamed();
         for (Path other : isJson && !isJudged ? List.<Path>of() : api.otherFolders()) {
             FolderSummary summary = FolderSummary.of(other);

@@ -34,7 +34,6 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
 
     /// Thrown if the lock could not be acquired or released in time, or was lost. The message says why.
     public static final class Failed extends IOException {
-
         Failed(String reason) {
             super(reason);
         }

@@ -91,8 +91,6 @@ public record PlacementProblems(FolderTrees trees, StepRetries retries, PlacingO
                 });
     }
 
-    /// If the entry is waiting for another entry that cannot be written, returns a message that names the other
-    /// entry and its error.
     private Optional<Problem> behindRefusal(EntryId id) {
         return order.blocker(id)
                 .flatMap(this::ownRefusal)

@@ -241,7 +241,6 @@ public final class AfterPowerLoss {
                 && !isMerged(file);
     }
 
-    /// Returns whether the file's content was committed at its path after the last checkpoint, by any node.
     private boolean isMerged(Doubtful file) {
         return catalog.read(view -> view.history(file.path(), REVISIONS_MAX)).stream()
                 .anyMatch(one -> one.revision().logIndex() > loss.syncedIndex() && isContentOf(one, file.item()));
@@ -450,8 +449,6 @@ public final class AfterPowerLoss {
         return entry == null || entry.changed().logIndex() > loss.syncedIndex();
     }
 
-    /// Returns whether [WaitingChanges] shows that the file or a directory above it was already missing before
-    /// the power loss.
     private boolean isDeleted(IndexRecord record) {
         for (IndexRecord at = record;
                 at != null && observation.isLost(at.inode());

@@ -19,6 +19,7 @@ import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.index.Writer;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.materialize.DisplacedFiles;
 import dev.lockstep.replication.materialize.DoubtfulFiles;
@@ -241,7 +242,8 @@ public final class Leftovers {
                         false,
                         Optional.empty(),
                         made,
-                        true));
+                        true,
+                        Writer.NONE));
             }
         }
         remove(note);

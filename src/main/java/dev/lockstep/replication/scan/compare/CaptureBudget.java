@@ -18,9 +18,7 @@ public final class CaptureBudget {
 
     private record Spent(double weight, long atNanos) {}
 
-    /// Thread-safe.
-    ///
-    /// @param rate supplies 0 for no limit
+    /// Sets the source of the rate, where 0 means no limit. Thread-safe.
     public void limit(LongSupplier rate) {
         bytesPerSecond = rate;
     }

@@ -407,7 +407,6 @@ public final class FolderScanner {
         return new ScanResult.Compared();
     }
 
-    /// Adds the access control lists and the extended attributes to stat data that lacks them.
     private Stamp withLists(RelativePath path, Stamp stamp) throws IOException {
         boolean isIncomplete = stamp.lists() == null || owners.xattrs().isIncomplete(stamp);
         Stamp now = isIncomplete ? owners.xattrs().stat(root, path) : null;
@@ -599,7 +598,6 @@ public final class FolderScanner {
                 inode, diskName, UNREAD, attributes(inode, diskName, stamp), stamp, false, false, false, Set.of());
     }
 
-    /// Records the scan result for a directory or symlink.
     private void see(Inode inode, DiskName diskName, Content content, Stamp stamp) {
         see(new Item(inode, diskName, content, attributes(inode, diskName, stamp), stamp, true, true, false, Set.of()));
     }

@@ -175,7 +175,6 @@ public final class DeletionGuard {
         return index.record(record.diskName().directory());
     }
 
-    /// Returns the device number of the file's nearest ancestor directory that still exists.
     private long deviceAbove(IndexRecord gone) throws IOException {
         for (IndexRecord above = above(gone); above != null; above = above(above)) {
             RelativePath path = index.path(above);

@@ -98,7 +98,6 @@ public record MembersFile(Path directory) {
         return peers.stream().anyMatch(peer -> peer.getId().equals(id));
     }
 
-    /// Replaces the member list that Ratis has stored, with effect from `logIndex`.
     private void replace(long logIndex, RaftConfigurationProto members) throws IOException {
         write(
                 file(),
