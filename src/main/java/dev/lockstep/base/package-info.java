@@ -1,5 +1,5 @@
-/// The lowest layer: value types, protocol messages, background loops and fail points, which all other layers
-/// use.
+/// The lowest layer: value types, error codes, protocol messages, background loops and fail points, which all other
+/// layers use.
 @NullMarked
 package dev.lockstep.base;
 

@@ -64,8 +64,7 @@ final class ThinnedHistory {
         change().setOldestMoment(Math.max(stored.getOldestMoment(), logIndex));
     }
 
-    /// Returns the time of the most recent file deletion whose record was evicted from the history. See
-    /// [Catalog.View#forgottenDeletionMillis].
+    /// See [Catalog.View#forgottenDeletionMillis].
     long forgottenMillis() {
         return stored.getForgottenMillis();
     }

@@ -47,8 +47,7 @@ public final class KeyRenewal {
     private final DurableFiles files = new DurableFiles();
     private final Semaphore ordering = new Semaphore(1);
     private final Semaphore ordered;
-    /// The most recently logged reason why the key rotation is delayed. Only the thread that calls [#round] uses
-    /// this field.
+    /// The last logged reason for a delay. Only the thread that calls [#round] uses this field.
     private String lastObstacle = "";
 
     KeyRenewal(Member self, Members members, Path state) throws IOException {

@@ -59,9 +59,7 @@ public final class StagedContents {
         }
     }
 
-    /// Moves the staged file with this digest to the unused path `target` in the state directory.
-    ///
-    /// @return false if there is no such staged file
+    /// Moves a staged file to an unused path in the state directory. Returns false if there is no such file.
     public boolean take(Digest digest, RelativePath target) throws IOException {
         if (!has(digest)) {
             return false;
@@ -75,8 +73,7 @@ public final class StagedContents {
         }
     }
 
-    /// Moves a file from elsewhere in the state directory back into the staging directory. The file must match
-    /// the digest.
+    /// Moves a file, which must match the digest, from elsewhere in the state directory back into staging.
     public void restage(Digest digest, RelativePath source) throws IOException {
         state.chmod(source, 0600);
         state.rename(source, state, files.stagedPath(digest), RenameMode.REPLACE);
@@ -89,7 +86,6 @@ public final class StagedContents {
         copied.add(digest);
     }
 
-    /// Returns the digests that were passed to [#markCopied] since the last call.
     public Set<Digest> takeCopied() {
         Set<Digest> taken = new HashSet<>(copied);
         copied.removeAll(taken);
@@ -113,8 +109,7 @@ public final class StagedContents {
         }
     }
 
-    /// Moves a file that was never written to the folder from the staging directory to the history. Does nothing
-    /// if the staging directory has no file with this digest.
+    /// Moves a staged file that was never written to the folder to the history, if that file exists.
     public void moveToHistory(Digest digest) throws IOException {
         if (state.stat(files.stagedPath(digest)) == null) {
             return;

@@ -57,7 +57,6 @@ public enum Errno {
         return OTHER;
     }
 
-    /// A short description for the user.
     public String text() {
         return text;
     }

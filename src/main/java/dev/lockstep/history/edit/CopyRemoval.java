@@ -21,8 +21,7 @@ public final class CopyRemoval implements AutoCloseable {
 
     private static final int CLOSING_SECONDS_MAX = 5;
 
-    /// The executor for the comparisons. Commits can still arrive after shutdown, so the executor then discards
-    /// new tasks instead of throwing an exception.
+    /// Commits can still arrive after shutdown, so the executor then discards new tasks instead of throwing.
     private final ThreadPoolExecutor worker = new ThreadPoolExecutor(
             0,
             1,
@@ -55,7 +54,6 @@ public final class CopyRemoval implements AutoCloseable {
         }
     }
 
-    /// See [EqualCopies#review].
     public void review() {
         Objects.requireNonNull(copies).review();
     }

@@ -5,8 +5,7 @@ import java.util.Optional;
 
 /// The result of making the file content of a change available to the cluster.
 public sealed interface Prepared {
-    /// Returns the result for a change that needs no transfer. Either the change has no file content, or a
-    /// majority of the nodes already have the content.
+    /// The result for a change that has no file content, or whose content a majority already has.
     static Prepared nothing() {
         return new Ready(Optional.empty());
     }

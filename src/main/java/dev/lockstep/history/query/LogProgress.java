@@ -41,8 +41,7 @@ public final class LogProgress implements AutoCloseable {
         }
     }
 
-    /// Returns whether the catalog applied this log index more than `age` ago. The result may lag by up to one
-    /// second.
+    /// Returns whether this log index was applied more than `age` ago. The result may lag by up to a second.
     synchronized boolean isOlder(long index, Duration age) {
         mark();
         long nowNanos = System.nanoTime();

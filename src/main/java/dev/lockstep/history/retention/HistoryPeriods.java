@@ -58,9 +58,8 @@ public final class HistoryPeriods {
         this.age = age;
     }
 
-    /// Proposes to begin a new period for tracking the folder's peak size ([PeakSizes]), if a new period is due.
-    /// Call this soon after commits, and periodically when there are no commits. A failed proposal is repeated by
-    /// a later call.
+    /// Proposes a new period if one is due. Call this soon after commits, and periodically when there are none.
+    /// A failed proposal is repeated by a later call.
     public void round() {
         if (proposed.isDone()) {
             catalog.read(this::next)

@@ -41,8 +41,7 @@ final class Counterparts {
         return known;
     }
 
-    /// Given an entry of the earlier tree that was deleted, returns the new entry at the same path, if there is
-    /// one.
+    /// Returns the new entry at the path of a deleted entry of the earlier tree, if there is one.
     Optional<Entry> successor(Entry earlier) {
         return directory(earlier.parent())
                 .map(parent -> now.child(parent, earlier.name()))

@@ -24,7 +24,6 @@ public final class ReadThrottle implements LongConsumer {
         void rest(Duration time);
     }
 
-    /// @param nanoTime a monotonic clock, in nanoseconds
     public ReadThrottle(LongSupplier nanoTime, Rest rest) {
         this.nanoTime = nanoTime;
         this.rest = rest;
@@ -36,9 +35,7 @@ public final class ReadThrottle implements LongConsumer {
         isPaused = true;
     }
 
-    /// Records that some bytes were read, and sleeps if the reads are too fast. Call this after each read.
-    ///
-    /// @param read the number of bytes read since the previous call
+    /// Sleeps if the reads are too fast. Call this after each read, with the number of bytes read.
     @Override
     public void accept(long read) {
         long nowNanos = nanoTime.getAsLong();

@@ -39,8 +39,7 @@ final class CommitFeed {
     /// @param lastIndex the log index of the last commit that is included
     record Taken(long lastIndex, List<Happening> happenings) {}
 
-    /// Starts recording, and returns the log index of the last commit that was applied before the recording
-    /// started.
+    /// Starts recording, and returns the log index of the last commit before the recording.
     synchronized long turnOn() {
         touched.clear();
         isOn = true;

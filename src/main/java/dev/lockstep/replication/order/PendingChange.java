@@ -13,7 +13,6 @@ import java.util.Optional;
 public record PendingChange<K>(
         K subject, ChangeKind kind, Place place, Span span, Pace pace, Optional<Obstacle> obstacle) {
 
-    /// The kinds of changes that the ordering rules distinguish.
     public enum ChangeKind {
         /// A closed file under a name that was free before. It may be a marker file such as `DONE`, which
         /// announces that other files are complete.

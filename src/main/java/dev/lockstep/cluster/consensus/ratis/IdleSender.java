@@ -23,8 +23,7 @@ final class IdleSender extends LogAppenderBase {
         this.ownId = RaftPeerId.valueOf(follower.getId() + "-as-voter");
     }
 
-    /// Returns whether Ratis is creating two senders for this follower. This happens only while a newly elected
-    /// leader is starting up.
+    /// Returns whether Ratis is creating two senders for this follower, which only a starting leader does.
     static boolean isOneOfTwo(RaftServer.Division server, FollowerInfo follower) {
         return !server.getInfo().isLeaderReady()
                 && isListed(server.getRaftConf(), RaftPeerRole.FOLLOWER, follower)

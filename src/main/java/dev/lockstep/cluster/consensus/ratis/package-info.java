@@ -2,8 +2,8 @@
 /// and membership changes. Out: commits, in the same order on every node. This is the only package that runs
 /// Raft.
 ///
-/// May use `consensus`, `consensus.ratis.snapshot`, `consensus.ratis.storage`, `consensus.transport`, `link`,
-/// `state` and `wire`.
+/// May use `consensus`, `consensus.ratis.internals`, `consensus.ratis.snapshot`, `consensus.ratis.storage`,
+/// `consensus.transport`, `link`, `state` and `wire`.
 @NullMarked
 package dev.lockstep.cluster.consensus.ratis;
 

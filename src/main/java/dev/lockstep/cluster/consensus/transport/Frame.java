@@ -28,8 +28,7 @@ public record Frame(List<Bytes> pieces) {
         return new Frame(List.of(bytes));
     }
 
-    /// Embeds this frame in the protobuf message `outer`, as the value of the field `fieldNumber`, and returns
-    /// the encoded result.
+    /// Returns the encoded protobuf message `outer`, with this frame as the value of the field `fieldNumber`.
     public Frame within(MessageLite outer, int fieldNumber) {
         Bytes head = Messages.encodeUpToValue(outer, fieldNumber, size());
         return new Frame(Stream.concat(Stream.of(head), pieces.stream()).toList());

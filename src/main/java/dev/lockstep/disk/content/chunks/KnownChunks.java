@@ -23,8 +23,7 @@ public final class KnownChunks {
 
     private final SequencedMap<Digest, List<Chunk>> lists = new LinkedHashMap<>();
 
-    /// Accepts the bytes of one file sequentially, and splits them into chunks on another thread. Not
-    /// thread-safe.
+    /// Accepts the bytes of one file sequentially, and splits them into chunks on another thread. Not thread-safe.
     public final class Cutting {
         private final Chunker chunker = new Chunker();
         private ByteBuffer filling = ByteBuffer.allocate(BLOCK_BYTES);
@@ -49,9 +48,6 @@ public final class KnownChunks {
             });
         }
 
-        /// Finishes the chunk list and adds it to the cache.
-        ///
-        /// @param digest the digest of the whole file
         public void end(Digest digest) {
             handOver();
             var _ = cut.join();
@@ -59,8 +55,7 @@ public final class KnownChunks {
         }
     }
 
-    /// Starts to split a file into chunks. Returns an empty result if the file size is outside the cached range.
-    /// Such a file is split only when a peer asks for its chunks.
+    /// Returns empty if the size is outside the cached range. Such a file is split only when a peer asks.
     public Optional<Cutting> begin(long sizeBytes) {
         return sizeBytes < BYTES_MIN || sizeBytes > BYTES_MAX ? Optional.empty() : Optional.of(new Cutting());
     }

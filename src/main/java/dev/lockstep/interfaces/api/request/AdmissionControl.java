@@ -98,8 +98,7 @@ public final class AdmissionControl {
             }
         }
 
-        /// Does some work with the permit of [#awaitTurn], and keeps the permit only if the request had it
-        /// before.
+        /// Does some work with the permit of [#awaitTurn]. The request keeps the permit only if it had it before.
         public <T> T inTurn(Supplier<T> work) throws Busy, InterruptedException {
             boolean hadTurn = hasTurn;
             awaitTurn();
@@ -110,8 +109,7 @@ public final class AdmissionControl {
             return result;
         }
 
-        /// Waits for a permit to verify a large file. These permits are separate, because verifying can take
-        /// long.
+        /// Waits for a permit to verify a large file. These permits are separate, because verifying is slow.
         public void awaitFileTurn() throws Busy, InterruptedException {
             endTurn();
             turns = fileTurns;

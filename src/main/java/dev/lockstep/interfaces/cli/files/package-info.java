@@ -2,7 +2,7 @@
 /// arguments. The output is requests to a node and the results as text or JSON.
 ///
 /// May use `api.json`, `cli.client`, `cli.hooks`, `cli.text`, `edit`, `erase`, `node.checks`, `node.status`,
-/// `query` and `verify`.
+/// `query`, `state` and `verify`.
 @NullMarked
 package dev.lockstep.interfaces.cli.files;
 

@@ -91,8 +91,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private int printJson(ApiClient client) throws IOException {
-        // The status includes the Lockstep versions of the other members. Request `/v1/cluster` first,
-        // because that request makes the node fetch those versions.
+        // This request comes first, because it makes the node fetch the versions that the status includes.
         ApiClient.Answer cluster = client.get("/v1/cluster");
         ApiClient.Answer response = client.get("/v1/status");
         try {

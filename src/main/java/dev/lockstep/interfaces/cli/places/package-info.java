@@ -3,7 +3,7 @@
 /// a line to fstab.
 ///
 /// May use `api.json`, `cli.client`, `cli.config`, `cli.health`, `cli.hooks`, `cli.text`, `members`,
-/// `node.checks`, `node.status`, `query`, `state` and `verify`.
+/// `node.checks`, `node.status`, `query`, `state`, `verify` and `volumes`.
 @NullMarked
 package dev.lockstep.interfaces.cli.places;
 

@@ -18,8 +18,6 @@ public final class Amount {
 
     private Amount() {}
 
-    /// Parses a duration and returns it in seconds.
-    ///
     /// @param bare the default unit in seconds, used if the text has no unit; 0 if a unit is required
     public static long seconds(String text, long bare) {
         if (text.strip().endsWith("M")) {
@@ -98,7 +96,6 @@ public final class Amount {
         }
     }
 
-    /// Converts the value of an option to seconds. The value is a number of seconds, or a duration with a unit.
     public static final class Seconds implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {
@@ -106,7 +103,6 @@ public final class Amount {
         }
     }
 
-    /// Converts the value of an option to MiB. The value is a number of MiB, or a size with a unit.
     public static final class Mebibytes implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {

@@ -47,8 +47,7 @@ final class DockerVolumesCommand extends ApiCommand {
         }
     }
 
-    /// Returns the folder from the node's configuration file. The result is empty if the user selected the node
-    /// by its address or by a demo's data directory.
+    /// The result is empty if the user selected the node by its address or by a demo's data directory.
     private Optional<Path> configuredFolder() {
         return api.isOneNamed() && api.folder() == null
                 ? Optional.empty()

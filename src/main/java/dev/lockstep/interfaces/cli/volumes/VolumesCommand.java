@@ -93,8 +93,7 @@ public final class VolumesCommand extends ApiCommand {
         return sizes;
     }
 
-    /// Counts the files of a directory and sums their sizes. The client has to do this for a large directory,
-    /// because the node then omits the totals.
+    /// The client has to count a large directory itself, because the node omits its totals.
     private static Size counted(String path, ApiClient client) throws IOException {
         long files = 0;
         long bytes = 0;

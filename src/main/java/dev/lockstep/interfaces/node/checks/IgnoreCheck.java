@@ -124,8 +124,7 @@ public final class IgnoreCheck {
         return new GeneratedFiles(IgnoreRules.read(folder, GeneratedFiles.FILE));
     }
 
-    /// Returns a copy of the list `others`, with one problem appended for each line that has no effect in
-    /// `.lockstepignore`, `.lockstepgenerated`, `.lockstepordered` or `.lockstepplain`.
+    /// Returns a copy of `others`, with one problem appended for each line of a rule file that has no effect.
     public List<PathProblem> after(List<PathProblem> others) {
         List<PathProblem> all = new ArrayList<>(others);
         for (Name file : List.of(IgnoreRules.FILE, GeneratedFiles.FILE, OrderedDirectories.FILE, FolderRules.PLAIN)) {
@@ -150,8 +149,7 @@ public final class IgnoreCheck {
                 checked.put(file, known);
             }
         } catch (IOException unreadable) {
-            // The folder scan already reports an unreadable rule file, so this method just returns the cached
-            // problems.
+            // The folder scan already reports an unreadable rule file.
         }
         return known.problems();
     }

@@ -64,8 +64,7 @@ record Claim(JsonNode object) implements KubernetesObject {
                 object.at("/metadata/creationTimestamp").asString(""));
     }
 
-    /// Returns the requested access modes. ReadWriteMany comes first, because the kubelet uses the first mode in
-    /// the list to mount the volume.
+    /// ReadWriteMany comes first, because the kubelet mounts the volume with the first mode in the list.
     List<String> accessModes() {
         return SHARED_MODES.stream().filter(askedModes()::contains).toList();
     }
@@ -100,7 +99,6 @@ record Claim(JsonNode object) implements KubernetesObject {
                 : Optional.empty();
     }
 
-    /// Returns a Kubernetes ObjectReference to this claim.
     Map<String, String> reference() {
         return Map.of(
                 "apiVersion", "v1",

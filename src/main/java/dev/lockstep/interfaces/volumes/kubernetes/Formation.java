@@ -96,8 +96,7 @@ record Formation(KubernetesApi api, PodNode node, String name, PodFiles handed) 
         return api.list("/api/v1/namespaces/" + api.namespace() + "/pods" + PODS, _ -> true);
     }
 
-    /// Writes the files for the node's container. The file `with` is written last, because the container waits
-    /// for that file.
+    /// The file `with` is written last, because the node's container waits for it.
     private void handOver(ClusterSecret.Terms terms, List<JsonNode> pods) throws IOException {
         String addresses = pods.stream()
                 .map(pod -> pod.at("/status/hostIP").asString(""))

@@ -104,8 +104,7 @@ final class KubeletSocket implements AutoCloseable {
         return unregistered;
     }
 
-    /// Creates the registration service. The registration response does not name a separate CSI endpoint, so the
-    /// kubelet sends the CSI calls to this socket, too.
+    /// The response names no separate CSI endpoint, so the kubelet sends the CSI calls to this socket, too.
     private ServerServiceDefinition registration() {
         Csi.PluginInfo plugin = Csi.PluginInfo.newBuilder()
                 .setType("CSIPlugin")

@@ -185,8 +185,7 @@ final class PodMounts {
         }
     }
 
-    /// Adds an existing mount to the local list. If the pod has just stopped, [#releaseUnmounted] removes the
-    /// entry again.
+    /// If the pod has just stopped, [#releaseUnmounted] removes the new entry again.
     private void adopt(Volume volume, Path target) throws IOException {
         String id = target.toString();
         String user = volume.uses().stream()

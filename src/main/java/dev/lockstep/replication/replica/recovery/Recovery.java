@@ -93,7 +93,6 @@ public final class Recovery implements TurnTaker {
         return afterPowerLoss == null;
     }
 
-    /// Returns whether a worker is examining files that a power loss may have damaged.
     public boolean isExamining() {
         AfterPowerLoss loss = afterPowerLoss;
         return loss != null && loss.isReading();

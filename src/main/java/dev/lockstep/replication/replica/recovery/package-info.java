@@ -4,7 +4,7 @@
 ///
 /// Start reading at [Recovery]. [SyncPoints] makes the checkpoints, and [AfterPowerLoss] decides what happens to
 /// each file that was written after the last checkpoint. [FolderAge] detects a folder that was restored to an
-/// older state. docs/durability.md describes the same behavior for administrators.
+/// older state. docs/guarantees.md describes the same behavior for administrators.
 ///
 /// May use `catalog`, `catalog.records`, `content`, `content.read`, `folder`, `folder.metadata`, `index`,
 /// `materialize`, `owners`, `reconcile`, `replica.core`, `scan`, `scan.compare`, `scan.observed`, `sqlite` and

@@ -2,7 +2,7 @@
 /// state and the sizes of applied entries. Out: snapshot files, and the index up to which the log may be
 /// compacted.
 ///
-/// May use `consensus`, `consensus.transport`, `link` and `state`.
+/// May use `consensus`, `consensus.ratis.internals`, `link` and `state`.
 @NullMarked
 package dev.lockstep.cluster.consensus.ratis.snapshot;
 

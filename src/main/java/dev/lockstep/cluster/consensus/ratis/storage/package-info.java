@@ -2,7 +2,7 @@
 /// that log entries use. In: the storage directory of Ratis. Out: a log that is safe to start, or an error that
 /// explains the remedy.
 ///
-/// May use `consensus.transport`, `state` and `wire`.
+/// May use `consensus.ratis.internals`, `consensus.transport`, `state` and `wire`.
 @NullMarked
 package dev.lockstep.cluster.consensus.ratis.storage;
 
