@@ -5,7 +5,7 @@ info:
   license: {name: Apache-2.0, identifier: Apache-2.0}
   description: |
     The HTTP API of a Lockstep node. [api.md](api.md) explains access control, conventions and limits, and
-    [glossary.md](glossary.md) explains the terms.
+    [concepts.md](concepts.md) explains the terms.
 
     Do not percent-encode the slashes in a `{path}`, although most generated clients do so by default.
     If the path is empty, you may omit the slash before it.
@@ -1500,6 +1500,11 @@ components:
       type: object
       properties:
         error: {type: string, description: A one-line error message that says what to do}
+        code:
+          type: string
+          description: The stable name of the error, as listed in api.md. Later versions may add codes
+          enum: [bad-request, unauthenticated, forbidden, not-found, method-not-allowed, already-exists, refused, gone,
+            precondition-failed, too-large, internal, no-quorum, undecided, unavailable, timeout, no-space]
     Done:
       type: object
       properties:
@@ -1517,6 +1522,7 @@ components:
       properties:
         path: {type: string}
         reason: {type: string}
+        code: {type: string, description: 'In `unplaceable`, this can be `no-space`, `file-open`, or `blocked` by another entry. All other problems have the code `other`'}
     Written:
       type: object
       properties:
@@ -1824,6 +1830,7 @@ components:
       type: object
       properties:
         error: {type: string}
+        code: {type: string, enum: [gone]}
         first: {type: integer}
     Change:
       type: object
@@ -1839,6 +1846,7 @@ components:
         revision: {type: string}
         node: {type: string}
         who: {type: [string, 'null'], description: 'The person who made the change, if known'}
+        rewind: {type: boolean, description: 'Whether a rewind made the change. Rewinds are not marked while a member runs version 1.1 or older'}
         time: {type: [string, 'null'], format: date-time, description: 'The time of the change, according to the clock of the node that made it'}
         placed: {type: [boolean, 'null'], description: Whether this node has written the change to its folder. Always null in the journal}
         target: {type: [string, 'null'], description: The target of a symlink}
@@ -1932,6 +1940,7 @@ components:
       properties:
         path: {type: string, x-hidden-from-guests: true}
         reason: {type: string}
+        code: {type: string, enum: [other]}
     Unplaced:
       type: object
       properties:
@@ -1966,6 +1975,7 @@ components:
         isRedundant: {type: boolean, description: 'True if the servers have finished counting, and `tooFewHolders` is 0'}
         committed: {type: integer, description: The highest commit index of any member}
         verdict: {$ref: '#/components/schemas/Verdict'}
+        findings: {type: array, items: {$ref: '#/components/schemas/Finding'}, description: 'All findings, beginning with the most urgent one'}
         history: {$ref: '#/components/schemas/ClusterHistory'}
         transfers: {type: array, items: {$ref: '#/components/schemas/Transfer'}, description: Up to 5 file transfers that are larger than 8 MiB or have been running for a second}
         offeredPlaces: {type: array, items: {$ref: '#/components/schemas/OfferedPlace'}, x-hidden-from-guests: true, description: 'Directories that were added with `lockstep place` on other members, but not on this member'}
@@ -1989,11 +1999,12 @@ components:
         - `place`: a directory added with `lockstep place` is no longer replicated.
         - `split`: a machine in the list of `lockstep up --with` belongs to another cluster.
         - `stalled`: changes are pending, but no data is being transferred.
-        - `stuck`: some entries cannot be written to a folder.
+        - `stuck`: some entries are not replicated for another reason, or a hook fails.
         - `version`: two members run incompatible versions of Lockstep.
         - `watch`: inotify does not watch the whole folder.
       type: object
       properties:
+        code: {type: string, description: 'The code of the finding, or `healthy`, `folder-empty` or `no-failover`'}
         kind: {type: string, enum: [well, alone, behind, burst, down, first, full, halted, holders, lost, minority, mount, older, place, split, stalled, stuck, version, watch]}
         tone: {type: string, enum: [ok, busy, later, now], description: '`ok` means that no action is needed. `busy` means that the situation will resolve itself. `later` means that action is needed but can wait. `now` means that you should act immediately'}
         node: {type: [string, 'null']}
@@ -2006,6 +2017,15 @@ components:
         done: {type: [integer, 'null'], description: 'The number of changes that are finished, out of `total`'}
         total: {type: [integer, 'null']}
         also: {type: array, items: {type: string}, description: 'Additional, less urgent findings'}
+    Finding:
+      type: object
+      properties:
+        code: {type: string, description: A stable name from docs/troubleshooting.md. Later versions may add codes}
+        severity: {type: string, enum: [notice, busy, later, now]}
+        subject: {type: string, description: 'The name of a member, or `cluster`'}
+        title: {type: string}
+        text: {type: string}
+        steps: {type: array, items: {$ref: '#/components/schemas/Step'}}
     Step:
       type: object
       properties:
@@ -2092,6 +2112,7 @@ components:
         changing: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true, description: Files that change faster than the node can read them}
         unsupported: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true}
         ownersUnset: {type: string, x-hidden-from-guests: true, description: Users and groups that this node cannot set as the owners of files}
+        droppedBits: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true, description: Up to 20 directories whose setgid or sticky bit on this node differs from the replicated mode}
         places: {type: array, items: {$ref: '#/components/schemas/Place'}, x-hidden-from-guests: true}
         loosePlaces: {type: array, items: {$ref: '#/components/schemas/LoosePlace'}, x-hidden-from-guests: true, description: 'Directories that were added with `lockstep place` and are no longer replicated'}
         noLeases: {type: [string, 'null'], description: 'The reason why the node cannot use file leases, without which it may not notice that a file is open'}
@@ -2109,8 +2130,10 @@ components:
         fileBytes: {type: integer}
         watch: {type: string, enum: [ok, degraded]}
         watchReason: {type: [string, 'null'], x-hidden-from-guests: true}
+        watchCode: {type: [string, 'null'], description: 'The code of `watchReason`: `inotify-watches` or `inotify-instances` if that limit is reached, or `other`'}
         watchedDirectories: {type: integer}
         deletionsHalted: {type: [string, 'null'], x-hidden-from-guests: true, description: 'The reason why deletions are halted, or null if they are not halted'}
+        haltCode: {type: [string, 'null'], description: 'The code of `deletionsHalted`: `files-missing` if `lockstep resume --deletions` would end the halt, or `other`'}
         missing: {type: integer, description: The number of missing entries that caused deletions to be halted}
         olderFolder: {type: boolean, description: True if the folder was restored to an older state. Local changes are then not replicated}
         hasQuorum: {type: boolean}
@@ -2121,7 +2144,7 @@ components:
             The progress of catching up. Null once the folder has all files that were committed before the node started
           properties:
             files: {type: integer, description: 'The number of files, directories and symlinks that are already in the folder'}
-            filesTotal: {type: integer, description: 'The expected total, which increases while the node is still reading the log'}
+            filesTotal: {type: integer, description: 'The expected total. All four numbers are 0 while the node is still reading the log'}
             bytes: {type: integer}
             bytesTotal: {type: integer}
             secondsLeft: {type: [integer, 'null'], description: 'The remaining time, estimated from the progress in the last 30 seconds'}
@@ -2234,6 +2257,7 @@ components:
         folderDigest: {type: string, description: 'Equal to `catalogDigest` once the folder has caught up'}
         entries: {type: integer}
         differences: {type: array, items: {type: string}, description: The first paths at which the folder differs from the catalog}
+        uncompared: {type: array, items: {type: string}, description: 'In a verification, those of the `differences` that prove nothing, such as changes in progress'}
     Trace:
       type: object
       properties:
@@ -2338,6 +2362,7 @@ components:
       type: object
       properties:
         same: {type: boolean}
+        inconclusive: {type: boolean, description: 'True if `same` is false only because some nodes or files could not be compared'}
         trees: {type: array, items: {$ref: '#/components/schemas/Tree'}}
         unreached: {type: array, items: {type: string}}
         deep: {type: array, items: {$ref: '#/components/schemas/Reading'}}

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Checks that the tests detect bugs. The script injects one bug at a time into a copy of the program, and runs the tests
 # that must then fail. Each bug is a patch in src/test/sabotage, whose first lines describe the bug and name those
-# tests. A bug counts as caught only if the same tests pass in a copy without it.
+# tests. A line `Option:` gives a random test more time to find the bug. A bug counts as caught only if the same
+# tests pass in a copy without it.
 set -eu
 root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
 faults=$root/src/test/sabotage
@@ -42,13 +43,13 @@ make_copy() {
   ln -s -- "$root/target/lib" "$1/target/lib"
 }
 
-# run_tests COPY PATCH: runs the tests that the patch names, and appends their output to the log of the copy.
+# run_tests COPY PATCH [OPTION]: runs the tests that the patch names, and appends their output to the log of the copy.
 run_tests() {
   local goals=(surefire:test "-Dtest=$(header "$2" Test)" -Dsurefire.skipAfterFailureCount=1)
   if [ -z "$(header "$2" Test)" ]; then
     goals=(failsafe:integration-test failsafe:verify "-Dit.test=$(header "$2" IT)" -Dfailsafe.skipAfterFailureCount=1)
   fi
-  (cd "$1" && mvn -B -ntp "${goals[@]}" -Dlockstep.effort=all) >>"$1/log" 2>&1
+  (cd "$1" && mvn -B -ntp "${goals[@]}" -Dlockstep.effort=all ${3:+"$3"}) >>"$1/log" 2>&1
 }
 
 # passes_unpatched PATCH TESTS: succeeds if the tests run and pass without a bug. Several patches may name the same tests.
@@ -81,7 +82,7 @@ try() {
     printf '%-4s NOT COMPILED   %s (see %s)\n' "$name" "$fault" "$copy/log"
     return 1
   fi
-  run_tests "$copy" "$patch" || true
+  run_tests "$copy" "$patch" "$(header "$patch" Option)" || true
   if grep -q '^\[ERROR\] Tests run: .*\(Failures: [1-9]\|Errors: [1-9]\)' "$copy/log"; then
     printf '%-4s caught         %s, by %s, %d s\n' "$name" "$fault" "$tests" $((SECONDS - began))
     rm -rf -- "$copy"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests which real file watchers notice local and replicated changes, and prints the table for docs/open-files.md.
+"""Tests which real file watchers notice local and replicated changes, and prints a table of the results.
 
     scripts/tests/watchers.py
 
@@ -75,7 +75,7 @@ def start(running, command, **how):
 def await_noticed(outputs, way, text):
     """Waits until each program that should notice the change has noticed it, and is watching again.
 
-    docs/open-files.md says which programs should notice it.
+    A local rename causes no CLOSE_WRITE, and a watch on a replaced file stays on the old inode.
     """
     for name, output in zip(WATCHERS, outputs):
         is_deaf = (way == 1 and "close" in name) or (way in (1, 2) and "fs.watch(FILE)" in name)

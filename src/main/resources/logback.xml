@@ -1,12 +1,13 @@
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
-  <appender name="text" class="ch.qos.logback.core.ConsoleAppender">
+  <appender name="text" class="dev.lockstep.interfaces.cli.text.LogAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %msg %kvp%n%ex{8}</pattern>
+      <!-- Only a record starts in the first column, whatever a message or an exception contains. -->
+      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %replace(%msg){'\R', ' '} %kvp%n%replace(%ex{8}){'(?m)^', '  '}%nopex</pattern>
     </encoder>
   </appender>
-  <appender name="json" class="ch.qos.logback.core.ConsoleAppender">
+  <appender name="json" class="dev.lockstep.interfaces.cli.text.LogAppender">
     <target>System.err</target>
     <encoder class="ch.qos.logback.classic.encoder.JsonEncoder">
       <withSequenceNumber>false</withSequenceNumber>

@@ -382,6 +382,8 @@ async function uploads() {
         }
         assert.equal(readFileSync(inFolder('undo/own/a.txt'), 'utf8'), 'a');
         assert.deepEqual([names('undo'), names('undo/own').length, names('undo/tree').length], [['own', 'tree'], 5, 5]);
+        await page.getByLabel('Kind').selectOption('Added');
+        await page.locator('.journal li', { hasText: 'tree/' }).getByText('rewind', { exact: true }).first().waitFor();
         await close(page);
     });
 
@@ -493,9 +495,9 @@ async function volumes() {
         await page.getByRole('heading', { name: '3 volumes' }).waitFor();
         const lines = async selector => (await page.locator(selector).allInnerTexts()).map(text => text.replace(/\s+/g, ' ').trim());
         assert.deepEqual(await lines('tbody tr'), [
-            'cache 3 B 1 file nobody History',
-            'shop/media-1a2b3c4d 4 B 1 file pod shop/web-0 on web3 History',
-            `uploads 2 KB 2 files container shop-web-1 on web1 ${markup} on web2 History`,
+            'cache 3 bytes 1 file nobody History',
+            'shop/media-1a2b3c4d 4 bytes 1 file pod shop/web-0 on web3 History',
+            `uploads 2.0 KB 2 files container shop-web-1 on web1 ${markup} on web2 History`,
         ]);
 
         rmSync(inFolder('volumes/cache'), { recursive: true });

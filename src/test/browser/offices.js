@@ -172,8 +172,9 @@ async function everyday() {
     });
 
     await task('a grid loads only the thumbnails near the window, and long names keep their ends', async () => {
-        const pictures = readdirSync(PICTURES);
+        const pictures = readdirSync(PICTURES).filter(name => name.endsWith('.png'));
         mkdirSync(at(0, 'photos'));
+        cpSync(join(PICTURES, pictures[0]), at(0, 'photos/PXL_20261224_183012341.png'));
         for (let i = 0; i < 120; i++)
             cpSync(join(PICTURES, pictures[i % pictures.length]), at(0, `photos/The new office on the day of the opening v${i}.png`));
         await sync();
@@ -186,6 +187,7 @@ async function everyday() {
         await page.getByRole('button', { name: 'Grid' }).click();
         await page.waitForFunction(() => document.querySelector('.grid img')?.naturalWidth);
         assert.equal(await page.locator('.grid img').last().evaluate(image => image.naturalWidth), 0);
+        assert.ok(await page.locator('.grid').getByText('PXL_').evaluate(name => name.scrollWidth <= name.clientWidth));
         await everywhere(page, 'offices-grid');
         await close(page);
     });

@@ -40,7 +40,7 @@ function timeline(number) {
     return { buckets, deletions: folder.largest };
 }
 
-/** The most recent changes, which are only the last part of a larger deletion. */
+/** The most recent changes, which all belong to one deletion. */
 const lastChanges = length => ({
     index: 184000,
     changes: Array.from({ length }, (_, i) => ({
@@ -88,6 +88,12 @@ export class RecordedNode {
     busy = 0;
     /** The response of `/v1/state`, which is the same for every path. */
     servers = [];
+    /** The number of files in the latest deletion. */
+    deletedFiles = 60;
+    /** The field `findings` of `/v1/cluster`. */
+    findings;
+    /** Further lines below the verdict. */
+    also = [];
     /** The total number of event streams that have been opened. */
     listeners = 0;
     #streams = new Set();
@@ -106,7 +112,9 @@ export class RecordedNode {
     }
 
     cluster() {
-        return json(`answers/${this.state}.json`);
+        const recorded = json(`answers/${this.state}.json`);
+        recorded.verdict.also.push(...this.also);
+        return { ...recorded, findings: this.findings };
     }
 
     /** Sends an event to all connected pages. */
@@ -155,15 +163,17 @@ export class RecordedNode {
             this.#json(response, 200, { servers: this.servers });
             return;
         }
-        if (pathname === '/v1/journal' && !searchParams.has('before')) {
-            this.#json(response, 200, { changes: [...journal, ...lastChanges(60).changes.toReversed()] });
+        if (pathname === '/v1/journal' && searchParams.get('limit') !== '1') {
+            const { what, before = Infinity, limit } = Object.fromEntries(searchParams);
+            const all = [...journal, ...lastChanges(this.deletedFiles).changes.toReversed()];
+            this.#json(response, 200, { changes: all.filter(one => one.index < before && (!what || one.what === what)).slice(0, limit) });
             return;
         }
         const found =
             pathname === '/v1/cluster' 
                 ? this.cluster()
                 : searchParams.has('last') && this.state !== 'first'
-                  ? lastChanges(Number(searchParams.get('last')))
+                  ? lastChanges(Math.min(this.deletedFiles, Number(searchParams.get('last'))))
                   : pathname === '/v1/search'
                     ? { index: 184220, found: search(searchParams.get('q')) }
                     : pathname.startsWith('/v1/timeline')

@@ -1,7 +1,7 @@
 // Tests the user's file operations in the dashboard against the mock node.
 import { join } from 'node:path';
 import assert from 'node:assert/strict';
-import { accessible, close, node, open, pictures, said, test } from './tools.js';
+import { accessible, close, everywhere, node, open, pictures, said, test } from './tools.js';
 
 const undo = async (page, text) => {
     await page.getByRole('button', { name: 'Undo' }).click();
@@ -258,8 +258,60 @@ async function returning() {
     });
 
     await test('a group of changes that was only partly loaded is labelled "at least"', async () => {
+        node.deletedFiles = 12_000;
         const page = await open('overview');
-        await page.getByText(/at least 1.000 files/).waitFor();
+        await page.getByText(/at least 10.000 files/).waitFor();
+        await close(page);
+    });
+
+    await test('a large deletion is counted completely, and does not hide the recent edits', async () => {
+        node.deletedFiles = 2_003;
+        const page = await open('overview');
+        await page.locator('.activity').getByText(/^2.003 files$/).waitFor();
+        await page.evaluate(() => location.assign('#activity'));
+        await page.locator('.journal').getByText(/^2.003 files$/).waitFor();
+        await page.evaluate(() => location.assign('#history'));
+        await page.getByRole('region', { name: 'Recently changed' }).getByText('a very long name').waitFor();
+        await close(page);
+    });
+
+    await test('a large deletion that arrives while the activity is open is counted completely', async () => {
+        const page = await open('activity');
+        await page.locator('.journal').getByText(/^60 files$/).waitFor();
+        node.deletedFiles = 2_003;
+        const changes = [{ at: 0, node: 'web2', what: 'deleted', path: 'archive/', from: null, count: 1_943, bytes: 0 }];
+        node.send('commits', { index: 184230, changes });
+        await page.locator('.journal').getByText(/^2.003 files$/).waitFor();
+        await close(page);
+    });
+
+    await test('another finding on the overview expands to its text and steps', async () => {
+        node.state = 'down';
+        const [title] = node.cluster().verdict.also;
+        const steps = [{ text: 'Choose a version.', command: 'lockstep conflicts', page: 'conflicts' }];
+        node.findings = [{ code: 'conflicts', severity: 'notice', subject: '', title, text: 'Both versions are kept.', steps }];
+        const page = await open('overview');
+        assert.ok(await page.getByText('Both versions are kept.').isHidden());
+        await page.getByText(title).click();
+        await page.getByRole('link', { name: 'Open the conflicts' }).waitFor();
+        await everywhere(page, 'finding');
+        await close(page);
+    });
+
+    await test('the line about readers has no link to the conflicts', async () => {
+        node.also = ['2 readers receive the folder.'];
+        const page = await open('overview');
+        assert.equal(await page.locator('.also > li').last().innerText(), node.also[0]);
+        await close(page);
+    });
+
+    await test('a phone shows the whole warning and all buttons for a version', async () => {
+        node.state = 'down-of-three';
+        const page = await open('history/team/price-list.csv');
+        await page.setViewportSize({ width: 390, height: 780 });
+        const { x, width } = await page.getByRole('button', { name: 'Save as a copy' }).boundingBox();
+        assert.ok(x + width <= 390);
+        assert.ok(await page.locator('#chip span').evaluate(text => text.scrollHeight <= text.clientHeight + 1));
         await close(page);
     });
 

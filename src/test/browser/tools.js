@@ -123,6 +123,9 @@ export async function test(fact, check) {
     node.role = 'admin';
     node.orders.length = 0;
     node.servers = [];
+    node.deletedFiles = 60;
+    node.findings = undefined;
+    node.also = [];
     try {
         await check();
         console.log(`ok      ${fact} (${((Date.now() - started) / 1000).toFixed(1)} s)`);

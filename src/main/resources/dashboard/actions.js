@@ -11,10 +11,8 @@ import * as folder from './folder.js';
 
 
 
-
 /** The node accepts 32 KiB for the URL and the headers. */
 const ADDRESS_LENGTH_MAX = 28_000;
-const CONFLICT = 409;
 
 const isDirectory = entry => entry.type === 'directory';
 const called = entries => (entries.length === 1 ? entries[0].name : many(entries.length, entries.some(isDirectory) ? 'item' : 'file'));
@@ -92,7 +90,7 @@ async function copyOne(from, to) {
             await folder.copy(from, path);
             return path;
         } catch (refused) {
-            if (refused.status !== CONFLICT || !refused.message.endsWith('is there already')) throw refused;
+            if (refused.code !== 'already-exists') throw refused;
         }
     }
 }

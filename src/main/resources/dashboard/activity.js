@@ -4,7 +4,7 @@ import { get, Refused } from './api.js';
 import { day, directoryOf, link, many, minute, nameOf, versionsLink } from './format.js';
 import { attempt, confirm, say, sentence } from './dialog.js';
 import { crumbs, ifWriting, name, whyNot } from './parts.js';
-import { calmly, draw, hasMajority, state } from './state.js';
+import { calmly, COUNTED_MAX, draw, hasMajority, state } from './state.js';
 import { during } from './deleted.js';
 import * as folder from './folder.js';
 
@@ -47,21 +47,32 @@ export function open(path) {
     begin();
 }
 
+/** Returns whether a group may continue in the records that are not loaded. */
+const isCut = group => hasOlder && areClose(group.oldest, lines.at(-1));
+
 function begin() {
     [lines, groups, shownMax] = [null, [], SHOWN_STEP];
     draw();
-    return read();
+    return readNewest();
+}
+
+/** Also loads the rest of a large deletion, so that its number agrees with the other screens. */
+async function readNewest() {
+    await read();
+    const isLargeDeletion = group => group.newest.what === 'deleted' && group.lines.length > NAMES_SHOWN;
+    if (lines?.length < COUNTED_MAX && groups.slice(0, shownMax).filter(isLargeDeletion).some(isCut))
+        await read(lines.at(-1).index, COUNTED_MAX - lines.length);
 }
 
 /** Loads the journal. With `before`, which is a log index, it appends older records to the list. */
-async function read(before) {
+async function read(before, limit = PAGE) {
     const mine = ++asked;
-    const wanted = Object.entries({ ...filter, before, limit: PAGE }).filter(([, value]) => value);
+    const wanted = Object.entries({ ...filter, before, limit }).filter(([, value]) => value);
     try {
         const { changes } = await get(folder.url('journal', directory, wanted));
         if (mine !== asked) return;
         lines = before ? lines.concat(changes) : changes;
-        [groups, hasOlder, problem] = [grouped(lines), changes.length >= PAGE, null];
+        [groups, hasOlder, problem] = [grouped(lines), changes.length >= limit, null];
         isOutdated &&= !!before;
         changes.forEach(line => line.who && people.add(line.who));
     } catch (refused) {
@@ -70,7 +81,7 @@ async function read(before) {
     draw();
 }
 
-const readAgain = calmly(() => read());
+const readAgain = calmly(readNewest);
 
 /** Reloads the list, unless it has the pointer or the focus. Moving rows could make the user undo the wrong change. */
 export function changed() {
@@ -150,7 +161,7 @@ async function undo(shown) {
         const first = done < of && `${left[0].path}: ${left[0].reason}.`;
         if (!done) throw new Refused(0, `Nothing was undone. ${first || 'The files are ignored, or were already reverted.'}`);
         say(first ? `Undone. ${many(of - done, 'other')} failed: ${first}` : 'Undone.');
-        await read();
+        await readNewest();
     };
     if (group.lines.length === 1) await go();
     else
@@ -186,7 +197,7 @@ function subject(group) {
         draw();
     };
     const files = all.filter(line => line.type !== 'directory').length;
-    const amount = html`<button class="amount" aria-expanded=${String(unfolded.has(key))} @click=${toggle}>${hasOlder && areClose(oldest, lines.at(-1)) ? 'at least ' : ''}${files ? many(files, 'file') : many(all.length, 'item')}</button>`;
+    const amount = html`<button class="amount" aria-expanded=${String(unfolded.has(key))} @click=${toggle}>${isCut(group) ? 'at least ' : ''}${files ? many(files, 'file') : many(all.length, 'item')}</button>`;
     const above = common(first);
     return first.length === 1
         ? html`${pathLink(first[0])} with ${amount}${single(group, key)}`
@@ -216,7 +227,7 @@ function row(group, i) {
         <li class=${what}>
             <time>${time ? minute(Date.parse(time)) : '–'}</time>
             <span class="who">${who ? html`<b>${name(who)}</b> <small>on ${node}</small>` : html`<b>${node}</b>`}</span>
-            <div class="what">${VERBS[what]} ${subject(group)}</div>
+            <div class="what">${group.lines.every(line => line.rewind) ? html`<span class="tag">rewind</span> ` : nothing}${VERBS[what]} ${subject(group)}</div>
             ${undoButton(group)}
         </li>`;
 }

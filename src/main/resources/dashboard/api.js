@@ -2,19 +2,22 @@
 
 /** A failed request. The status is 0 if the node did not answer. */
 export class Refused extends Error {
-    constructor(status, reason) {
+    constructor(status, reason, code) {
         super(reason);
         this.status = status;
+        this.code = code;
     }
 }
 
-const reasonIn = text => {
+function refusal(status, text) {
+    const unexplained = `The node answered with status ${status}.`;
     try {
-        return JSON.parse(text).error;
+        const { error, code } = JSON.parse(text);
+        return new Refused(status, error ?? unexplained, code);
     } catch {
-        return null;
+        return new Refused(status, unexplained);
     }
-};
+}
 
 export async function ask(address, options) {
     let response;
@@ -23,11 +26,7 @@ export async function ask(address, options) {
     } catch {
         throw new Refused(0, 'The node does not answer.');
     }
-    if (!response.ok)
-        throw new Refused(
-            response.status,
-            reasonIn(await response.text()) ?? `The node answered with status ${response.status}.`,
-        );
+    if (!response.ok) throw refusal(response.status, await response.text());
     return response;
 }
 
@@ -57,13 +56,7 @@ export const send = (address, file, headers, onSent, signal) =>
         signal?.addEventListener('abort', () => request.abort());
         request.onload = () => {
             if (request.status >= 200 && request.status < 300) resolve(request.getResponseHeader('ETag'));
-            else
-                reject(
-                    new Refused(
-                        request.status,
-                        reasonIn(request.responseText) ?? `The node answered with status ${request.status}.`,
-                    ),
-                );
+            else reject(refusal(request.status, request.responseText));
         };
         request.send(file);
     });

@@ -127,7 +127,7 @@ function paint() {
     render(isSignedOut ? nothing : offered().map(tab), part('nav'));
     render(
         html`${icon(verdict.tone)}<span
-                >${verdict.tone === 'ok' ? 'All is well' : verdict.title.replace(/[.:,](\s.*)?$/, '')}</span
+                >${verdict.tone === 'ok' ? 'All is well' : verdict.title.replace(/[.:,](\s.*)?$| for \d.*/, '')}</span
             >`,
         part('chip'),
     );

@@ -11,18 +11,19 @@ export const count = number =>
 export const many = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 
 const UNITS = [
+    [1e15, 'PB'],
     [1e12, 'TB'],
     [1e9, 'GB'],
     [1e6, 'MB'],
     [1e3, 'KB'],
-    [1, 'B'],
 ];
 
+/** Follows the same rules as `Words.bytes` in the node. */
 export function size(bytes) {
     if (bytes == null) return '';
-    const [unit, name] = UNITS.find(([least]) => bytes >= least) ?? [1, 'B'];
-    const value = bytes / unit;
-    return `${value >= 100 || unit === 1 ? Math.round(value) : value.toFixed(1).replace('.0', '')}\u00a0${name}`;
+    const [unit, name] = UNITS.find(([one]) => bytes / one >= 0.9995) ?? [1, bytes === 1 ? 'byte' : 'bytes'];
+    const tenths = Math.round((10 * bytes) / unit);
+    return `${tenths >= 1000 || unit === 1 ? Math.round(bytes / unit) : (tenths / 10).toFixed(1)}\u00a0${name}`;
 }
 
 const part = options => {

@@ -11,7 +11,7 @@ const SHOWN_MAX = 10;
 let locks = [];
 
 async function read() {
-    if (document.hidden || !document.querySelector('main.overview .side')) return;
+    if (document.hidden || !document.querySelector('main.overview')) return;
     const found = (await get('v1/locks').catch(() => null))?.locks ?? [];
     if (JSON.stringify(found) === JSON.stringify(locks)) return;
     locks = found;

@@ -144,7 +144,9 @@ function reading() {
           ? 'All files are the same on all nodes'
           : report.same && report.deep.every(one => one.good)
             ? 'Damaged files were found and repaired'
-            : 'The files differ between the nodes';
+            : report.inconclusive
+              ? 'No difference was found, but some nodes or files could not be compared'
+              : 'The files differ between the nodes';
     return html`<section class="reading" aria-labelledby="reading-title">
         <header><h2 id="reading-title">${heading}</h2></header>
         ${report?.deep.map(readSoFar)}

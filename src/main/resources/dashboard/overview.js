@@ -1,13 +1,12 @@
 // The Overview screen, which shows the health of the cluster.
 import { html, nothing } from './lit-html.js';
-import { clock, count, date, directoryOf, isToday, link, many, moment, size } from './format.js';
+import { clock, date, directoryOf, isToday, link, many, size } from './format.js';
 import { command, icon, ifAdministrator, ifWriting, name } from './parts.js';
 import { attempt, confirm, say } from './dialog.js';
 import { post } from './api.js';
-import { draw, now, SECONDS, state } from './state.js';
+import { draw, LINES_SHOWN, now, SECONDS, state } from './state.js';
 import { chooser } from './upload.js';
 
-const LINES_SHOWN = 12;
 const FRESH_MILLIS = 1_600;
 const FREE_BYTES_LOW = 5e9;
 
@@ -45,7 +44,7 @@ const PAGES = { files: 'Open the files', nodes: 'Open the nodes', conflicts: 'Op
 function step({ text, command: line, page }) {
     const [screen, ...path] = (page ?? '').split('/');
     return html`<li>
-        ${text}${page ? html` <a class="button" href=${link(screen, path.join('/'))}>${path.length ? `Open ${path.join('/')}` : PAGES[screen]}</a>` : nothing}${line ? command(line) : nothing}
+        ${text}${page ? html` <a class="button" href=${link(screen, path.join('/'))}>${path.length ? `Open ${path.join('/')}` : (PAGES[screen] ?? `Open the ${screen}`)}</a>` : nothing}${line ? command(line) : nothing}
     </li>`;
 }
 
@@ -74,34 +73,33 @@ const halt = () =>
         </p>`,
     );
 
-const also = (line, isOfConflicts) =>
-    html`<li>${line}${isOfConflicts ? html` <a href="#conflicts">Choose a version</a>` : nothing}</li>`;
+const stepList = steps => (steps?.length ? html`<ol class="steps">${steps.map(step)}</ol>` : nothing);
+
+/** Shows a further line of the verdict. The title of a finding expands to its text and steps. */
+function also(title) {
+    const found = state.cluster.findings?.find(one => one.title === title);
+    return found
+        ? html`<li><details><summary>${title}</summary><p class="soft">${found.text}</p>${stepList(found.steps)}</details></li>`
+        : html`<li>${title}</li>`;
+}
 
 function sentence() {
     const said = verdict();
     const { cluster } = state;
     const isOwnHalt = said.kind === 'halted' && said.node === cluster.node && said.steps.length > 1;
-    // The node lists the conflicts last.
-    const hasConflicts = said.kind && cluster.conflicts;
     return html`<section class="verdict ${said.tone}" aria-labelledby="verdict">
         <h1 id="verdict">${icon(said.tone, true)}<span>${said.title}</span></h1>
         <p>${said.when ? html`<strong>${said.when}</strong> ` : nothing}${said.text}</p>
         ${said.command ? command(said.command) : nothing}
         ${said.total ? html`<progress max=${said.total} value=${said.done} aria-label="On every node"></progress>` : nothing}
-        ${
-            said.steps.length
-                ? html`<ol class="steps">
-                      ${said.steps.map(step)}
-                  </ol>`
-                : nothing
-        }
+        ${stepList(said.steps)}
         ${isOwnHalt ? halt() : nothing}
         ${said.kind === 'first' ? ifWriting(html`<p class="acts">${chooser('Choose files to add', '')}<span class="soft">or drop them anywhere on this page</span></p>`) : nothing}
         ${said.warning ? html`<p class="warn">${said.warning}</p>` : nothing}
         ${
             said.also.length
                 ? html`<ul class="also">
-                      ${said.also.map((line, i) => also(line, hasConflicts && i === said.also.length - 1))}
+                      ${said.also.map(also)}
                   </ul>`
                 : nothing
         }
@@ -208,80 +206,12 @@ function stream() {
     </section>`;
 }
 
-// ---- large transfers ------------------------------------------------------------------------------------------------
-
-const pace = ({ bytesPerSecond, secondsLeft }) =>
-    bytesPerSecond
-        ? html`<p class="soft">${size(bytesPerSecond)} per second, ${timeLeft(secondsLeft)} left</p>`
-        : nothing;
-
-const timeLeft = seconds => (seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min`);
-
-const share = ({ node, bytes }, total) =>
-    html`<label
-        ><span>${node}</span><progress max=${total} value=${bytes}></progress
-        ><span class="n">${Math.floor((100 * bytes) / total)} %</span></label
-    >`;
-
-const transfer = ({ path, bytes, from, to }) =>
-    html`<li>
-        <p>
-            ${path ? html`<a href=${link('files', directoryOf(path))}>${name(path)}</a>` : html`<span>A file</span>`}<span
-                class="n"
-                >${size(bytes)}</span
-            >
-        </p>
-        ${to.map(one => [share(one, bytes), pace(one)])}
-        <p class="soft">from ${from}</p>
-    </li>`;
-
-const transfers = () =>
-    html`<header><h2>Large transfers</h2></header>
-        <ul class="transfers">
-            ${state.cluster.transfers.map(transfer)}
-        </ul>`;
-
-// ---- figures --------------------------------------------------------------------------------------------------------
-
-function figures() {
-    const { cluster, lastMinute } = state;
-    const seconds = Object.entries(lastMinute).flatMap(([second, changes]) => (second > now() / 1000 - SECONDS ? [changes] : []));
-    const fullest = cluster.nodes.filter(node => node.freeBytes !== null).sort((a, b) => a.freeBytes - b.freeBytes)[0];
-    const facts = [
-        ['Files and directories', count(cluster.entries)],
-        ['Size', size(cluster.bytes)],
-        ['Old versions', size(Math.max(...cluster.nodes.map(node => node.historyBytes ?? 0))), 'at most, on each node'],
-        cluster.history.completeSince && ['Complete rewind', moment(cluster.history.completeSince), 'possible back to'],
-        fullest && ['Least free space', size(fullest.freeBytes), `on ${fullest.node}`],
-        [
-            'Changes in the last minute',
-            count(seconds.reduce((sum, one) => sum + one, 0)),
-            seconds.length ? `at most ${count(Math.max(...seconds))} in a second` : null,
-        ],
-    ];
-    return html`<section class="side" aria-labelledby="folder-title">
-        ${cluster.transfers?.length ? transfers() : nothing}
-        <header><h2 id="folder-title">The folder</h2></header>
-        <dl class="facts">
-            ${facts.filter(Boolean).map(
-                ([what, value, note]) =>
-                    html`<div>
-                        <dt>${what}${note ? html`<small>${note}</small>` : nothing}</dt>
-                        <dd>${value}</dd>
-                    </div>`,
-            )}
-        </dl>
-        ${cluster.history.warnings.map(text => html`<p class="why-not">${text}</p>`)}
-        ${locks?.view()}
-    </section>`;
-}
-
 /** The modules that are loaded on demand. */
 let trends = null;
-let locks = null;
+let figures = null;
 
 export async function open() {
-    [trends, locks] = await Promise.all(['./trends.js', './locks.js'].map(file => import(file).catch(() => null)));
+    [trends, figures] = await Promise.all(['./trends.js', './figures.js'].map(file => import(file).catch(() => null)));
     draw();
 }
 
@@ -299,6 +229,6 @@ export function view() {
             </header>
             ${cluster.nodes.map(row)}
         </section>
-        <div class="two ${stale}">${stream()}${cluster.entries || cluster.transfers?.length ? figures() : nothing}</div>
+        <div class="two ${stale}">${stream()}${cluster.entries || cluster.transfers?.length ? figures?.view() : nothing}</div>
         ${trends?.view()}`;
 }

@@ -11,6 +11,7 @@ import * as folder from './folder.js';
 
 const DELETIONS_SHOWN = 100;
 const RECENT_SHOWN = 12;
+const RECENT_READ = 100;
 const JUMPS_SHOWN = 3;
 const HOUR = 3_600_000;
 const WEEK = 2;
@@ -28,6 +29,8 @@ let moving = null;
 let line = null;
 let range = WEEK;
 let deleted = null;
+/** The latest edits and creations in the journal. A large deletion displaces them from `state.lines`. */
+let written = [];
 let problem = null;
 /** The plan of the rewind, which lists the changes that it would make. */
 let plan = null;
@@ -51,7 +54,7 @@ export async function open(path, moment) {
         deleted = null;
     }
     draw();
-    await Promise.all([isOther ? readLine(WEEK, true) : null, at ? readPlan() : readDeleted()]);
+    await Promise.all([isOther ? readLine(WEEK, true) : null, at ? readPlan() : readLately()]);
 }
 
 /** Loads the timeline. With `isFitting`, it switches to a shorter range if all changes are recent. */
@@ -88,6 +91,17 @@ async function readDeleted() {
     draw();
 }
 
+async function readWritten() {
+    const mine = directory;
+    // If the journal cannot be read, the list still has the changes that the page has seen.
+    const latest = what => get(folder.url('journal', mine, { what, limit: RECENT_READ })).then(page => page.changes, () => []);
+    const found = [...(await latest('edited')), ...(await latest('created'))];
+    if (mine === directory) written = found.filter(one => one.type !== 'directory');
+    draw();
+}
+
+const readLately = () => readDeleted().then(readWritten);
+
 const wanted = () => at && JSON.stringify([directory, { to: at, node: node || null, keepNew: false, plan: true }]);
 let isPlanning = false;
 
@@ -123,7 +137,7 @@ async function readPlan() {
     draw();
 }
 
-const readAgain = calmly(() => !at && readDeleted());
+const readAgain = calmly(() => !at && readLately());
 export const changed = () => readAgain();
 
 // ---- choosing the time ----------------------------------------------------------------------------------------------
@@ -320,7 +334,7 @@ const changes = () =>
 // ---- the page -------------------------------------------------------------------------------------------------------
 
 function recent() {
-    const paths = [...new Set(state.lines.map(one => one.path))]
+    const paths = [...new Set([...state.lines, ...written].sort((a, b) => b.index - a.index).map(one => one.path))]
         .filter(one => one && !one.endsWith('/') && one.startsWith(directory))
         .slice(0, RECENT_SHOWN);
     return paths.length

@@ -11,6 +11,9 @@ const ANSWER_MILLIS = 5_000;
 const TOGETHER_MILLIS = 2_000;
 const LINES_MAX = 50;
 const RECALLED_MAX = 1_000;
+/** A deletion is counted up to this number of entries, which is the most that the node sends at once. */
+export const COUNTED_MAX = 10_000;
+export const LINES_SHOWN = 12;
 const NEW_MILLIS = 10_000;
 export const SECONDS = 60;
 
@@ -166,10 +169,12 @@ async function recall(last = LINES_MAX) {
     for (const { index, time, node, what, path, from, size } of shown)
         add({ at: Date.parse(time), node, what, path, from, count: 1, bytes: size ?? 0 }, index);
     // The oldest line may be incomplete.
-    const isCut = changes.length >= last && state.lines.length;
-    if (isCut) state.lines.at(-1).isCut = true;
+    const oldest = state.lines.at(-1);
     lastIndex = index;
-    if (isCut && last === LINES_MAX && state.lines.at(-1).count > 1) await recall(RECALLED_MAX);
+    if (changes.length < last) return;
+    if (oldest) oldest.isCut = true;
+    if (last === LINES_MAX && oldest?.count !== 1) await recall(RECALLED_MAX);
+    else if (last === RECALLED_MAX && oldest?.what === 'deleted' && state.lines.length <= LINES_SHOWN) await recall(COUNTED_MAX);
 }
 
 function pulse({ second, placed, lastMinute }) {

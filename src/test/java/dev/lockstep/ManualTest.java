@@ -18,6 +18,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ManualTest {
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]*)#?([^)]*)\\)");
     private static final Pattern TYPE = Pattern.compile("`([A-Z][a-z]\\w+)(?:\\.(\\w+))?`");
+    private static final Pattern WORD = Pattern.compile("\\S+", Pattern.UNICODE_CHARACTER_CLASS);
+    private static final Pattern LIMITS = Pattern.compile("\\*Limits:\\*\\s+\\S");
+    private static final Pattern TESTS_ROW = Pattern.compile("(?m)^\\| ([^|]+) \\| " + TYPE.pattern());
+    private static final Path TESTS = Path.of("docs/inside/guarantee-tests.md");
 
     private static List<Path> files(String directory, int depth, String ending) throws IOException {
         try (Stream<Path> all = Files.walk(Path.of(directory), depth)) {
@@ -69,12 +73,43 @@ final class ManualTest {
     }
 
     @Test
-    void everyDocumentedGuaranteeListsItsLimitationsAndTests() throws IOException {
+    void manualHasAtMostFiftyThousandWords() throws IOException {
+        List<Path> pages = new ArrayList<>(files("docs", 1, ".md"));
+        Stream.of("README.md", "CHANGELOG.md", "SECURITY.md").map(Path::of).forEach(pages::add);
+        long words = 0;
+        for (Path page : pages) {
+            words += WORD.matcher(Files.readString(page)).results().count();
+        }
+        assertThat(words).isLessThanOrEqualTo(50_000);
+    }
+
+    /// Returns the text of each guarantee, from the words of its heading up to the next heading.
+    private static List<String> guarantees() throws IOException {
+        return Stream.of(Files.readString(Path.of("docs/guarantees.md")).split("\n### "))
+                .skip(1)
+                .map(section -> section.split("\n#", 2)[0])
+                .toList();
+    }
+
+    @Test
+    void everyGuaranteeListsItsLimits() throws IOException {
+        assertThat(guarantees()).isNotEmpty().allMatch(LIMITS.asPredicate());
+    }
+
+    @Test
+    void everyGuaranteeHasARowOfTests() throws IOException {
+        List<String> headings = new ArrayList<>();
+        for (String text : guarantees()) {
+            headings.add(text.substring(0, text.indexOf('\n')));
+        }
+        Stream<MatchResult> rows = TESTS_ROW.matcher(Files.readString(TESTS)).results();
+        assertThat(rows.map(row -> row.group(1))).isNotEmpty().isEqualTo(headings);
+    }
+
+    @Test
+    void everyTestOfAGuaranteeExists() throws IOException {
         List<Path> tests = files("src/test", 10, ".java");
-        String page = Files.readString(Path.of("docs/guarantees.md"));
-        assertThat(Stream.of(page.split("\n### ")).skip(1))
-                .isNotEmpty()
-                .allSatisfy(guarantee -> assertThat(guarantee).contains("*Limits:* ", "*Tests:* `"));
+        String page = Files.readString(TESTS);
         assertThat(TYPE.matcher(page).results())
                 .isNotEmpty()
                 .allSatisfy(named -> assertThat(tests.stream().filter(file -> file.endsWith(named.group(1) + ".java")))

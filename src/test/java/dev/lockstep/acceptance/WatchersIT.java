@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Checks the table in `docs/open-files.md` that shows which file watchers notice replicated changes.
+/// Checks that the file watchers that `docs/open-files.md` names notice replicated changes.
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
 final class WatchersIT {
     @Test

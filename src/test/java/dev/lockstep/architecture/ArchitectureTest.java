@@ -47,7 +47,8 @@ class ArchitectureTest {
     private static final Pattern TYPE_NAME = Pattern.compile("`([A-Z][A-Za-z]+)(?:\\.\\w+)?`");
 
     private static final Pattern PACKAGE_NAME = Pattern.compile("`([a-z.]+)`");
-    private static final Set<String> OPEN_TO_ALL = Set.of("model", "model.naming", "failpoint", "periodic");
+    private static final Set<String> OPEN_TO_ALL =
+            Set.of("model", "model.naming", "text", "failpoint", "failure", "periodic");
 
     @Test
     void packagesUseOnlyThePackagesListedInTheirPackageInfo() throws IOException {
@@ -121,6 +122,18 @@ class ArchitectureTest {
     }
 
     @Test
+    void onlyOneClassReflectsOnRatis() {
+        assertThat(written()
+                        .filter(type -> type.getPackageName().startsWith(ROOT + "cluster.consensus"))
+                        .filter(type -> type.getDirectDependenciesFromSelf().stream()
+                                .map(dependency -> dependency.getTargetClass().getName())
+                                .anyMatch(name ->
+                                        name.matches("java\\.lang\\.(reflect\\..*|invoke\\.(Method|Var)Handles?)")))
+                        .map(JavaClass::getSimpleName))
+                .containsOnly("RatisInternals");
+    }
+
+    @Test
     void kubernetesPackageUsesRatisOnlyForGrpcAndNetty() {
         assertThat(written()
                         .filter(type -> type.getPackageName().equals(ROOT + "interfaces.volumes.kubernetes"))
@@ -154,6 +167,23 @@ class ArchitectureTest {
                                 .anyMatch(caught -> caught.isEquivalentTo(ExecutionException.class)))
                         .map(JavaClass::getSimpleName))
                 .containsOnly("Futures", "LinkMeasurement", "RatisConsensus", "Run", "VolumeDriver");
+    }
+
+    /// Rewording a message must not change behavior, so code decides by an `ErrorCode`. The test finds searches
+    /// in values that are named like messages, and searches for a phrase. Besides `OlderTexts`, only classes that
+    /// read the messages of the operating system or of a library are exempt.
+    @Test
+    void onlyOlderTextsDecidesByTheWordingOfAMessage() throws IOException {
+        String search = "\\s*\\.(contains|startsWith|endsWith|equals|indexOf|matches)\\(\\s*";
+        Pattern matching = Pattern.compile("(?i:message|reason|why|error|problem|refusal|halted)[()]*" + search
+                + "[\"A-Z]|" + search + "\"[^\"]*[a-z] [a-z]");
+        List<String> found = new ArrayList<>();
+        for (Path source : sources()) {
+            if (matching.matcher(Files.readString(source)).find()) {
+                found.add(source.getFileName().toString().replace(".java", ""));
+            }
+        }
+        assertThat(found).containsOnly("OlderTexts", "NativeLibrary", "PeerChannel", "RocksDatabase");
     }
 
     @Test

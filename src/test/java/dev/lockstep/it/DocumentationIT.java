@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class DocumentationIT {
     private static final Path CHECKOUT = Path.of("").toAbsolutePath();
     private static final Pattern BLOCK = Pattern.compile("```(?:sh|toml)\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern COMMANDS = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 
     @TempDir
     private static Path home;
@@ -52,7 +53,7 @@ final class DocumentationIT {
     void commandsShownInTheDocumentationWorkOnTheDemo() throws Exception {
         Terminal terminal = new Terminal(home, Map.of(), Map.of());
         for (String page : List.of("README.md", "docs/tutorial.md", "docs/monitor.md")) {
-            for (String commands : blocks(page)) {
+            for (String commands : blocks(page, COMMANDS)) {
                 startKilledNodes();
                 terminal.type(commands);
                 if (commands.contains("kill -9")) {
@@ -107,9 +108,13 @@ final class DocumentationIT {
     }
 
     private static List<String> blocks(String page) throws IOException {
-        List<String> blocks = BLOCK.matcher(Files.readString(CHECKOUT.resolve(page)))
+        return blocks(page, BLOCK);
+    }
+
+    private static List<String> blocks(String page, Pattern block) throws IOException {
+        List<String> blocks = block.matcher(Files.readString(CHECKOUT.resolve(page)))
                 .results()
-                .map(block -> block.group(1))
+                .map(found -> found.group(1))
                 .toList();
         assertThat(blocks).as("commands in %s", page).isNotEmpty();
         return blocks;

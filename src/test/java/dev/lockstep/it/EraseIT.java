@@ -128,6 +128,11 @@ final class EraseIT {
                 "the running nodes have finished erasing",
                 SOON,
                 () -> cluster.node(1).status().at("/history/erasing").size() == 1);
+        // The command shows the overview of the cluster, which the node caches for a second.
+        Await.until(
+                "the overview names only the offline node",
+                SOON,
+                () -> cluster.node(1).httpApi().get("/v1/cluster").body().contains("not finished on node3."));
         assertThat(command("status").output()).contains("An erasure is not finished on node3.");
         assertThat(cluster.node(1).httpApi().get("/v1/changes/?since=" + before).statusCode())
                 .isEqualTo(410);

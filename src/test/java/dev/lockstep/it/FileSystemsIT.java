@@ -186,11 +186,13 @@ final class FileSystemsIT {
                 for other in %s %s; do
                   diff --recursive --no-dereference --brief --exclude=.lockstep --exclude=lost+found . $other || true
                 done
-                find . -regex './\\(.lockstep\\|sent\\|received\\)' -prune -o -type f -print | wc -l
+                find . -regex './\\(.lockstep\\|sent\\|received\\)' -prune -o -type f -print
                 """.formatted(second.folder(), cluster.node(3).folder());
         Await.untilAsserted("the folders are the same", SOON, () -> {
             assertThat(directories).allMatch(directory -> Files.isDirectory(first.resolve(directory)));
-            assertThat(Shell.in(first, script)).isEqualTo(filesInEach * directories.size() + "\n");
+            assertThat(Shell.in(first, script).lines())
+                    .allMatch(line -> line.startsWith("./"))
+                    .hasSize(filesInEach * directories.size());
         });
     }
 

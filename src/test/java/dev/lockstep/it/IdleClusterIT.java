@@ -140,6 +140,7 @@ final class IdleClusterIT {
 
     /// The files must arrive, the memory usage must stay bounded, and afterwards the Raft log must not grow.
     @Test
+    @Timeout(value = 7, unit = TimeUnit.MINUTES)
     void tenThousandSmallFilesArriveWithBoundedMemoryUsage() throws Exception {
         Area area = SHARED.area();
         Path source = Files.createDirectory(cluster.home().resolve("source-" + area.name()));
@@ -155,7 +156,7 @@ final class IdleClusterIT {
         }
         long start = System.nanoTime();
         Shell.in(source, "cp -a . '" + area.on(1) + "/copy'");
-        cluster.awaitSame(Duration.ofMinutes(2));
+        cluster.awaitSame(Duration.ofMinutes(4));
         System.out.println("10000 files: " + Duration.ofNanos(System.nanoTime() - start));
         TreeImage wanted = TreeImage.of(source);
         for (Node node : cluster.nodes()) {

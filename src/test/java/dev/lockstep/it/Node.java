@@ -252,7 +252,7 @@ final class Node {
         return Path.of("/proc", Long.toString(running().pid()), file);
     }
 
-    private Path log() {
+    Path log() {
         return output.resolve(id + ".out");
     }
 

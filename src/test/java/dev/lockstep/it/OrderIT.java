@@ -129,6 +129,9 @@ final class OrderIT {
         Area area = SHARED.area();
         LocalCluster cluster = SHARED.cluster();
         Files.createDirectories(area.on(1).resolve("app/.git"));
+        Files.createDirectories(area.on(1).resolve("app/.git/old"));
+        area.write(cluster.node(1), "app/.git/old/ref", "ref");
+        area.awaitContent("app/.git/old/ref", "ref");
         area.write(cluster.node(1), "app/.git/index", "old");
         area.awaitContent("app/.git/index", "old");
         try (AutoCloseable _ = keepOpen(area.on(2).resolve("app/.git/index"), "")) {
@@ -149,8 +152,23 @@ final class OrderIT {
                     .contains("node1: there.", "node3: there.")
                     .contains(
                             "node2: not placed: it cannot be written: a program has it open for writing, in sh (pid ");
+            assertThat(status(area, "app"))
+                    .contains("node2: not placed: it contains " + area.name()
+                            + "/app/.git/index, which cannot be written");
+
+            Files.move(area.on(1).resolve("app/.git/old"), area.on(1).resolve("app/.git/new"));
+            Await.untilAsserted(
+                    "the rename is blocked",
+                    SOON,
+                    () -> assertThat(status(area, "app/.git/new/ref"))
+                            .contains("node2: not placed: it is in the directory " + area.name()
+                                    + "/app/.git/new, which"));
         }
         area.awaitContent("app/.git/later", "later");
+        Await.untilAsserted(
+                "the directory has arrived",
+                SOON,
+                () -> assertThat(status(area, "app")).contains("node1: there.", "node2: there."));
     }
 
     @Test

@@ -96,8 +96,9 @@ final class OwnerNumbersIT {
             Shell.in(cluster.node(1).folder(), "install -d -o 33 -g 33 -m 3775 web");
             awaitStat(weak, "web", "web 1775 33:33\n");
             assertThat(weak.httpApi().syncWithScan(SOON).statusCode()).isEqualTo(200);
-            assertThat(weak.status().get("ownersUnset").asString())
-                    .isEqualTo("a setgid or sticky bit is not set here on web");
+            assertThat(weak.status().get("droppedBits").toString())
+                    .isEqualTo("[{\"path\":\"web\",\"reason\":\"the setgid bit is not set on this server\","
+                            + "\"code\":\"other\"}]");
             awaitStat(cluster.node(1), "web", "web 3775 33:33\n");
         }
     }

@@ -3,6 +3,7 @@ package dev.lockstep.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Tests a cluster of three servers that was set up with the commands in `docs/servers.md`. The tests share the
 /// cluster, and each test leaves it with the same three members.
@@ -68,6 +70,30 @@ final class ServersIT {
         Servers.awaitSame(SOON, one, two, three);
         assertThat(two.folder()).isDirectoryContaining("glob:**of server1").isDirectoryContaining("glob:**of server3");
         assertThat(one.log() + two.log() + three.log()).doesNotContain("refused");
+    }
+
+    @Test
+    void logNamesTheStartTheCredentialsAndTheRewinds() throws Exception {
+        String secret = one.done("access", "add", "logged", "--role", "read");
+        one.done("access", "remove", "logged");
+        Path file = Files.createDirectory(one.folder().resolve("rewound")).resolve("file");
+        one.done("sync");
+        String before = JsonMapper.shared()
+                .readTree(one.done("status", "--json"))
+                .path("commitIndex")
+                .asString();
+        Files.writeString(file, "new");
+        one.done("sync");
+        one.done("rewind", "rewound", "--to", before, "--yes");
+
+        assertThat(one.log())
+                .contains(
+                        "the node has started node=\"server1\" version=",
+                        "a member was added",
+                        "a credential was created for this server name=\"logged\" by=",
+                        "a credential was revoked name=\"logged\"",
+                        "a rewind has started path=\"rewound\"")
+                .doesNotContain(secret);
     }
 
     /// A server loses its disk, and joins again with an empty one.

@@ -140,7 +140,9 @@ final class SeveralFoldersIT {
 
         assertThat(run("folders remove " + photos).output())
                 .contains("has the members one, two", "`lockstep leave --folder " + photos + "`");
-        done("folders stop " + photos);
+        assertThat(done("folders stop " + photos))
+                .contains("the others are not a majority")
+                .endsWith(" is stopped\n");
         assertThat(run("folders remove " + photos).output()).contains("other servers may still depend on");
         done("folders start " + photos);
         Await.byCommand(

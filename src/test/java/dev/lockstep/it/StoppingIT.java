@@ -37,7 +37,7 @@ final class StoppingIT {
             Await.until("it waits", SOON, () -> first.logTail().contains("waiting for"));
             Goals.report(
                     "a node stops while it waits for its peers", first.term().took(), STOP_GOAL);
-            assertThat(first.logTail()).doesNotContain("\tat ");
+            assertThat(first.logTail()).doesNotContain("\tat ").contains("the node has stopped");
             cluster.startAll();
         }
     }

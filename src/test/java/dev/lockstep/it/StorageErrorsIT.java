@@ -131,6 +131,7 @@ final class StorageErrorsIT {
                 "the full disk is listed",
                 SOON,
                 () -> victim.status().get("unplaceable").toString().contains("no space left"));
+        assertThat(victim.status().get("unplaceable").toString()).contains("no-space");
         assertThat(victim.status().get("unplaceable").toString()).contains("MB more");
         assertThat(disk.root().toFile().getUsableSpace()).isGreaterThan(20_000_000);
         Await.until(

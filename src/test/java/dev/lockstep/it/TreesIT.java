@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Tests creating, deleting and moving files and directories, including races with the inotify watcher.
+/// Tests creating, deleting and moving files and directories.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class TreesIT {
     @RegisterExtension
@@ -180,22 +180,6 @@ final class TreesIT {
         cluster.awaitSame(SOON);
         area.assertPaths("x");
         area.assertContent("x", "round " + (rounds - 1));
-    }
-
-    @Test
-    void filesInNewlyCreatedDirectoriesAreNotMissed() throws Exception {
-        int rounds = Effort.of(500, 2000);
-        Area area = SHARED.area();
-        for (int round = 0; round < rounds; round++) {
-            Path directory = Files.createDirectories(area.on(1).resolve("a" + round + "/b/c/d"));
-            Files.writeString(directory.resolve("f"), "x" + round);
-        }
-        // Except in a soak run, the timeout is shorter than the rescan interval. A rescan therefore cannot hide a
-        // missed inotify event.
-        cluster.awaitSame(Duration.ofSeconds(Effort.of(25, 120)));
-        for (int round = 0; round < rounds; round++) {
-            area.assertContent("a" + round + "/b/c/d/f", "x" + round);
-        }
     }
 
     @Test

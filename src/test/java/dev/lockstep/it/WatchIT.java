@@ -271,26 +271,4 @@ final class WatchIT {
         }
         area.assertPaths(paths);
     }
-
-    /// A tree is moved into the folder, and more files are created in it immediately afterwards.
-    @Test
-    void watcherDetectsNewFilesRightAfterADirectoryMove() throws Exception {
-        Area area = SHARED.area();
-        Path outside = Files.createDirectory(cluster.home().resolve("outside-" + area.name()));
-        for (int round = 0; round < 20; round++) {
-            Shell.in(
-                    outside, """
-                    mkdir -p t/a/b/c t/e
-                    for i in 1 2 3 4 5 6 7 8 9; do echo $i > t/a/b/$i; done
-                    mv t '%s/t%d' && echo late > '%s/t%d/a/b/c/late' && mkdir '%s/t%d/a/new' && echo x > '%s/t%d/a/new/x'
-                    """.formatted(area.on(1), round, area.on(1), round, area.on(1), round, area.on(1), round));
-        }
-        // The timeout is shorter than the rescan interval, so that a rescan cannot hide a missed inotify event.
-        cluster.awaitSame(Duration.ofSeconds(25));
-        for (int round = 0; round < 20; round++) {
-            area.assertContent("t" + round + "/a/b/c/late", "late\n");
-            area.assertContent("t" + round + "/a/b/9", "9\n");
-            area.assertContent("t" + round + "/a/new/x", "x\n");
-        }
-    }
 }

@@ -55,4 +55,22 @@ final class PackageIT {
                 Files.exists(Scripts.ROOT.resolve("target/docker/.complete")), ".ci/install --release unpacks Docker");
         Scripts.run("docker.sh", CHECKOUT);
     }
+
+    @Test
+    @Order(5)
+    void aptAndDnfInstallFromSignedRepositories() throws Exception {
+        Scripts.assumeRoot();
+        Scripts.assumeInstalled("gpg", "gpg-agent", "rpmsign", "apt-ftparchive", "createrepo_c", "dnf");
+        assumeTrue(Files.exists(Scripts.ROOT.resolve("target/debian/.complete")), ".ci/install makes the Debian");
+        Scripts.run("repositories.sh", CHECKOUT);
+    }
+
+    @Test
+    @Order(6)
+    void imageAndChartArePushedToRegistry() throws Exception {
+        Scripts.assumeRoot();
+        assumeTrue(
+                Files.exists(Scripts.ROOT.resolve("target/docker/.complete")), ".ci/install --release unpacks Docker");
+        Scripts.run("push.sh");
+    }
 }

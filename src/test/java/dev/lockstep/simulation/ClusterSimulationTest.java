@@ -74,6 +74,16 @@ final class ClusterSimulationTest {
     }
 
     @Test
+    void lastHolderOfAFileStaysWhileTheOtherServerIsFull() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED / 6, MemberRoutine::withFullHeir)).isEmpty();
+    }
+
+    @Test
+    void contentsThatAreNeverCommittedLeaveTheStagingDirectory() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED / 6, MemberRoutine::withAbandonedContents)).isEmpty();
+    }
+
+    @Test
     void clusterKeepsThreeVotersDespiteMembershipChanges() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 6, MemberRoutine::withVoterSlots)).isEmpty();
     }

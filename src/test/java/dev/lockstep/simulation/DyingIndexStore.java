@@ -3,6 +3,7 @@ package dev.lockstep.simulation;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.IndexStore;
 import dev.lockstep.disk.index.IndexStore.Write;
+import dev.lockstep.disk.index.PlainIndexStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A wrapper around a machine's folder index, through which the simulator can kill the node's process just before
 /// any write to the index.
-final class DyingIndexStore implements IndexStore {
+final class DyingIndexStore implements PlainIndexStore {
     private final SimulatedProcess process;
     private final IndexStore records;
 

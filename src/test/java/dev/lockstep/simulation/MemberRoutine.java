@@ -16,6 +16,8 @@ import java.util.SplittableRandom;
 final class MemberRoutine {
     private static final long MILLI = 1_000_000;
     private static final int FILES = 3;
+    /// A file with this many tokens is too large for the log, so it is sent to the other servers before its commit.
+    private static final int LARGE = 5_000;
 
     private final SplittableRandom random;
     private final List<Script.Line> lines = new ArrayList<>();
@@ -24,10 +26,10 @@ final class MemberRoutine {
     private long nowNanos = 700 * MILLI;
     private int lastToken;
 
-    private MemberRoutine(long seed, boolean hasVoterSlots) {
+    private MemberRoutine(long seed, boolean hasThreeServers) {
         this.random = new SplittableRandom(seed * 31 + 70);
-        this.hasWitness = !hasVoterSlots && random.nextInt(4) == 0;
-        this.machines = hasWitness || hasVoterSlots ? VoterSlots.VOTERS : 3 + random.nextInt(3);
+        this.hasWitness = !hasThreeServers && random.nextInt(4) == 0;
+        this.machines = hasWitness || hasThreeServers ? VoterSlots.VOTERS : 3 + random.nextInt(3);
     }
 
     static Script script(long seed) {
@@ -50,6 +52,46 @@ final class MemberRoutine {
         MemberRoutine routine = new MemberRoutine(seed, true);
         routine.writeReplacement();
         return routine.toScript(seed);
+    }
+
+    /// Returns a script in which all servers that have the files ask to leave, while the last server has no space.
+    static Script withFullHeir(long seed) {
+        MemberRoutine routine = new MemberRoutine(seed, true);
+        routine.writeDepartures();
+        return routine.toScript(seed);
+    }
+
+    /// Returns a script in which a server is killed while it sends a file, which is then replaced before its
+    /// commit. Only the other servers keep the first content.
+    static Script withAbandonedContents(long seed) {
+        MemberRoutine routine = new MemberRoutine(seed, true);
+        routine.writeInterruptedSaves();
+        return routine.toScript(seed);
+    }
+
+    private void writeDepartures() {
+        then(new Happening.DiskFills(machines, 0));
+        saves(1);
+        for (int leaving = 1; leaving < machines; leaving++) {
+            pause(2_000, 9_000);
+            then(new Happening.Removes(machines, leaving));
+        }
+        pause(22_000, 23_000);
+        then(new Happening.Healed());
+    }
+
+    private void writeInterruptedSaves() {
+        for (int left = 8; left > 0; left--) {
+            int writer = 1 + random.nextInt(machines);
+            save(writer, "f0", LARGE);
+            pause(0, 20);
+            then(new Happening.Killed(writer, 0));
+            pause(1, 2);
+            save(writer, "f0", LARGE);
+            then(new Happening.Started(writer));
+            pause(2_000, 3_000);
+            then(new Happening.Syncs(writer));
+        }
     }
 
     private void writeReplacement() {
@@ -174,16 +216,18 @@ final class MemberRoutine {
 
     private void saves(int machine) {
         for (int left = 2 + random.nextInt(6); left > 0; left--) {
-            RelativePath path = RelativePath.of("f" + random.nextInt(FILES));
-            RelativePath next = RelativePath.of("next");
-            then(new Happening.Acts(machine, new UserStep.Open(++lastToken, next, Opening.TRUNCATE), 0));
-            then(new Happening.Acts(
-                    machine, new UserStep.Write(lastToken, lastToken, random.nextBoolean() ? 1 : 5_000), 0));
-            then(new Happening.Acts(machine, new UserStep.Close(lastToken), 0));
-            then(new Happening.Acts(machine, new UserStep.Rename(next, path, RenameMode.REPLACE), 0));
+            save(machine, "f" + random.nextInt(FILES), random.nextBoolean() ? 1 : LARGE);
             then(new Happening.Syncs(machine));
             pause(200, 900);
         }
+    }
+
+    private void save(int machine, String name, int tokens) {
+        RelativePath next = RelativePath.of("next");
+        then(new Happening.Acts(machine, new UserStep.Open(++lastToken, next, Opening.TRUNCATE), 0));
+        then(new Happening.Acts(machine, new UserStep.Write(lastToken, lastToken, tokens), 0));
+        then(new Happening.Acts(machine, new UserStep.Close(lastToken), 0));
+        then(new Happening.Acts(machine, new UserStep.Rename(next, RelativePath.of(name), RenameMode.REPLACE), 0));
     }
 
     private void then(Happening happening) {

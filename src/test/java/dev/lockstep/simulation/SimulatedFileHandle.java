@@ -9,6 +9,7 @@ import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.linux.Errno;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A file on a [SimulatedDisk] that a process has opened.
@@ -228,5 +229,15 @@ final class SimulatedFileHandle implements FileHandle {
             process.node().ifPresent(node -> node.closed(this));
             disk.closed(dentry, isWriting);
         }
+    }
+
+    @Override
+    public long dataBytes() throws FolderException {
+        return stamp().sizeBytes();
+    }
+
+    @Override
+    public List<String> writingPrograms() throws FolderException {
+        return List.of();
     }
 }

@@ -13,6 +13,7 @@ import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.LocalAttributes;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.linux.Errno;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -220,6 +221,11 @@ final class SimulatedFolderRoot implements FolderRoot {
     }
 
     @Override
+    public Stamp ownedByProcess(Stamp stamp) {
+        return stamp.ownedBy(0, 0);
+    }
+
+    @Override
     public EntryPermissions rights(RelativePath path, Stamp expected) {
         return new EntryPermissions() {
             @Override
@@ -305,5 +311,29 @@ final class SimulatedFolderRoot implements FolderRoot {
     @Override
     public String toString() {
         return location.toString();
+    }
+
+    @Override
+    public DirectoryCacheScope stay() {
+        return () -> {};
+    }
+
+    @Override
+    public LocalAttributes inheritedAttributes(RelativePath path) throws FolderException {
+        return LocalAttributes.NONE;
+    }
+
+    @Override
+    public void forEachItem(RelativePath directory, ItemVisitor visitor) throws IOException {
+        for (DirectoryItem item : list(directory)) {
+            if (!visitor.visit(item)) {
+                return;
+            }
+        }
+    }
+
+    @Override
+    public boolean joinQuota(RelativePath file, FolderRoot to, RelativePath directory) throws FolderException {
+        return false;
     }
 }

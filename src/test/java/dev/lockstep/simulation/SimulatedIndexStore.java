@@ -1,8 +1,8 @@
 package dev.lockstep.simulation;
 
 import dev.lockstep.base.model.Bytes;
-import dev.lockstep.disk.index.IndexStore;
 import dev.lockstep.disk.index.IndexStore.Write;
+import dev.lockstep.disk.index.PlainIndexStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores the records of a folder index in memory, where they survive a kill of the process. A power loss may
 /// discard the newest records that were written since the last sync of the file system.
-final class SimulatedIndexStore implements IndexStore {
+final class SimulatedIndexStore implements PlainIndexStore {
     private final TreeMap<Bytes, byte[]> map = new TreeMap<>();
     private final SimulatedJournal journal = new SimulatedJournal();
 

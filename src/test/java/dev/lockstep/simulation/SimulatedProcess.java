@@ -126,6 +126,7 @@ final class SimulatedProcess implements DiskProcess {
                         started.hint(hint);
                     }
                 });
+        watch.exclude((path, name) -> isAlive && started.isIgnored(path, true) && index.at(name) == null);
         disk.watchBy(watch);
         started.prefer(machine.isReader() ? Precedence.THEIRS : Precedence.LOG);
         started.start(before, machine::syncPoint);
@@ -174,7 +175,10 @@ final class SimulatedProcess implements DiskProcess {
                         machine,
                         this::ended),
                 new FolderReplica.Watching(
-                        () -> watch().drain(), directory -> {}, directory -> watch().watchEmpty(directory)),
+                        () -> watch().drain(),
+                        directory -> {},
+                        directory -> watch().watchEmpty(directory),
+                        directory -> watch().refresh(directory)),
                 simulation.thresholds(simulation.hasRescans() ? RESCAN_EVERY : Duration.ofDays(1)));
     }
 

@@ -56,8 +56,7 @@ final class SimulatedTransfer implements PeerContents, PeerLink {
                         Duration.ZERO,
                         simulation.time()::nowNanos));
         transfer.shareWith(() -> nodes(process.members().readers()));
-        this.search =
-                new ContentSearch(self, voters, () -> nodes(process.members().all()), this, store, transfer);
+        this.search = new ContentSearch(self, () -> nodes(process.members().all()), this, store, transfer);
     }
 
     static List<NodeId> nodes(List<Member> members) {

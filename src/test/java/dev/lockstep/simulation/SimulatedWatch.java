@@ -4,14 +4,19 @@ import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.StagedName;
 import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.replication.watch.Echo;
 import dev.lockstep.replication.watch.Hint;
 import dev.lockstep.replication.watch.Hint.Cause;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +32,9 @@ final class SimulatedWatch implements SimulatedDisk.Watcher {
     private final VirtualTime time;
     private final RandomGenerator random;
     private final Consumer<Hint> sink;
+    /// The tops of the trees that have no watches.
+    private final Set<Inode> excluded = new HashSet<>();
+    private BiPredicate<RelativePath, DiskName> isExcluded = (_, _) -> false;
     private long lastNanos;
     private int renames;
     private boolean isDeaf;
@@ -57,16 +65,62 @@ final class SimulatedWatch implements SimulatedDisk.Watcher {
         hasMissed = false;
     }
 
+    /// Sets the counterpart of `WatchScope`, which must not use the simulated disk.
+    void exclude(BiPredicate<RelativePath, DiskName> scope) {
+        isExcluded = scope;
+    }
+
+    void refresh(RelativePath path) {
+        later(() -> {
+            Inode directory = find(path);
+            if (directory != null && isWatched(find(path.isRoot() ? path : path.parent()))) {
+                watchBelow(path, directory, added -> sink.accept(new Hint.DirtySubtree(added)));
+            }
+        });
+    }
+
+    private void watchBelow(RelativePath path, @Nullable Inode directory, Consumer<RelativePath> added) {
+        if (directory == null || directory.kind != Kind.DIRECTORY) {
+            return;
+        }
+        if (!path.isRoot() && isExcluded.test(path, diskName(path))) {
+            excluded.add(directory);
+            return;
+        }
+        if (excluded.remove(directory)) {
+            added.accept(path);
+        }
+        directory.children.forEach((name, child) -> watchBelow(path.child(name), child.inode, added));
+    }
+
+    private DiskName diskName(RelativePath path) {
+        DiskName inRoot = new DiskName(dev.lockstep.disk.index.Inode.ROOT, path.name());
+        Inode parent = Objects.requireNonNull(find(path.parent()));
+        return parent == folder
+                ? inRoot
+                : new DiskName(dev.lockstep.disk.index.Inode.of(parent.stamp(), inRoot), path.name());
+    }
+
+    private boolean isWatched(@Nullable Inode directory) {
+        return directory == null
+                || (!excluded.contains(directory) && (directory.self == null || isWatched(directory.self.parent)));
+    }
+
     boolean watchEmpty(RelativePath directory) {
+        Inode at = find(directory);
+        return at != null && at.children.isEmpty();
+    }
+
+    private @Nullable Inode find(RelativePath path) {
         Inode at = folder;
-        for (Name name : directory.names()) {
+        for (Name name : path.names()) {
             SimulatedDisk.Dentry next = at.children.get(name);
             if (next == null) {
-                return false;
+                return null;
             }
             at = next.inode;
         }
-        return at.children.isEmpty();
+        return at;
     }
 
     CompletableFuture<Void> drain() {
@@ -87,6 +141,7 @@ final class SimulatedWatch implements SimulatedDisk.Watcher {
     public void appeared(Inode directory, Name name) {
         RelativePath path = path(directory, name);
         if (path != null) {
+            watchBelow(path, find(path), _ -> {});
             tell(new Hint.DirtySubtree(path));
         }
     }
@@ -95,6 +150,9 @@ final class SimulatedWatch implements SimulatedDisk.Watcher {
     public void moved(Inode from, Name oldName, Inode to, Name newName, Kind kind) {
         RelativePath source = path(from, oldName);
         RelativePath target = path(to, newName);
+        if (target != null) {
+            watchBelow(target, find(target), _ -> {});
+        }
         if (from == staged) {
             echo.left(oldName, ++renames);
         }
@@ -116,7 +174,7 @@ final class SimulatedWatch implements SimulatedDisk.Watcher {
 
     private @Nullable RelativePath path(Inode directory, Name name) {
         RelativePath parent = SimulatedDisk.pathWithin(folder, directory);
-        return parent == null ? null : parent.child(name);
+        return parent == null || !isWatched(directory) ? null : parent.child(name);
     }
 
     private void tell(Hint hint) {

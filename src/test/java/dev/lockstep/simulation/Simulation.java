@@ -130,7 +130,7 @@ final class Simulation {
     ///
     /// A run of [Routine#COPY] that kills a node keeps the normal limits, because that run checks the order of
     /// files. A node does not preserve the order if it restarts with more pending changes than the limit (see
-    /// `docs/order.md`).
+    /// `docs/open-files.md`).
     FolderReplica.Thresholds thresholds(Duration rescanEvery) {
         FolderReplica.Thresholds usual = FolderReplica.Thresholds.USUAL;
         boolean isSmall = setting.seed() % 2 == 1 && !isOrderCheckedAcrossKill;

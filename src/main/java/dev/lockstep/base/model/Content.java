@@ -14,8 +14,7 @@ public sealed interface Content {
             }
         }
 
-        /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1
-        /// compiler.
+        /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1 compiler.
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof File that && sizeBytes == that.sizeBytes && digest.equals(that.digest);
@@ -37,6 +36,11 @@ public sealed interface Content {
 
     default boolean isDirectory() {
         return this instanceof Directory;
+    }
+
+    /// Returns the size of a file, or 0 for a directory or a symlink.
+    default long fileBytes() {
+        return this instanceof File file ? file.sizeBytes() : 0;
     }
 
     /// Returns how many bytes of file data are embedded in the Raft log. The result is the file size for a small

@@ -14,4 +14,8 @@ public record Entry(
         Attributes attributes,
         Revision revision,
         Revision changed,
-        boolean isConflictCopy) {}
+        boolean isConflictCopy) {
+    public Entry holding(Content newContent, Attributes newAttributes, Revision written, Revision now) {
+        return new Entry(id, parent, name, newContent, newAttributes, written, now, isConflictCopy);
+    }
+}

@@ -3,6 +3,7 @@ package dev.lockstep.base.model;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.text.Normalizer;
 import org.jspecify.annotations.Nullable;
 
 /// The name of an entry within its directory. A name consists of 1 to 255 bytes, exactly as the file system
@@ -69,5 +70,15 @@ public record Name(Bytes bytes) implements Comparable<Name> {
     @Override
     public String toString() {
         return Escaped.of(bytes);
+    }
+
+    /// Returns the form in which Windows and macOS compare names. `String.toUpperCase` would equate `ß` with `SS`.
+    public static String folded(String name) {
+        StringBuilder folded = new StringBuilder();
+        Normalizer.normalize(name, Normalizer.Form.NFD)
+                .codePoints()
+                .map(Character::toUpperCase)
+                .forEach(folded::appendCodePoint);
+        return folded.toString();
     }
 }

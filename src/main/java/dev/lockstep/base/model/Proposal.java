@@ -26,6 +26,9 @@ public record Proposal(
     /// The maximum length of the user name in [#person]. A longer name is replaced by an empty string.
     public static final int PERSON_LENGTH_MAX = 255;
 
+    /// The suffix of [#person] in the proposals of a rewind. No user name contains a slash.
+    public static final String REWIND = "/rewind";
+
     public Proposal(OperationId operation, List<Change> changes, List<Bytes> contents) {
         this(operation, changes, contents, 0, "");
     }
@@ -67,6 +70,11 @@ public record Proposal(
     /// Returns this proposal in a form that release 1.0.0 can read. See [Change.Move#withoutBases].
     public Proposal withoutMoveBases() {
         return with(change -> change instanceof Change.Move move ? move.withoutBases() : change);
+    }
+
+    /// Returns this proposal for release 1.1.0, which would show [#REWIND] as a part of the user name.
+    public Proposal withoutRewind() {
+        return new Proposal(operation, changes, contents, clockMillis, person.replace(REWIND, ""), opensSession);
     }
 
     private Proposal with(UnaryOperator<Change> conversion) {

@@ -1,10 +1,9 @@
 package dev.lockstep.base.periodic;
 
+import dev.lockstep.base.failure.Causes;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -20,13 +19,7 @@ public final class Futures {
     public static <T extends @Nullable Object> T await(Future<T> future, Duration timeout)
             throws IOException, InterruptedException {
         try {
-            return future.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException failed) {
-            Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
-            while (cause instanceof CompletionException && cause.getCause() != null) {
-                cause = cause.getCause();
-            }
-            throw new IOException(String.valueOf(cause.getMessage()), failed);
+            return get(future, timeout);
         } catch (TimeoutException late) {
             throw new IOException("timed out after " + timeout.toSeconds() + " s", late);
         }
@@ -54,13 +47,13 @@ public final class Futures {
     /// Waits for a future, and reports a timeout as a `TimeoutException` so that the caller can handle it
     /// separately.
     ///
-    /// @throws IOException if the future failed; the message includes the type of the failure
+    /// @throws IOException if the future failed
     public static <T extends @Nullable Object> T get(Future<T> future, Duration timeout)
             throws IOException, InterruptedException, TimeoutException {
         try {
             return future.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         } catch (ExecutionException failed) {
-            throw new IOException(String.valueOf(failed.getMessage()), failed);
+            throw new IOException(Causes.message(failed), failed);
         }
     }
 
@@ -69,7 +62,7 @@ public final class Futures {
         try {
             return future.get();
         } catch (ExecutionException failed) {
-            throw new IOException(String.valueOf(failed.getMessage()), failed);
+            throw new IOException(Causes.message(failed), failed);
         }
     }
 }

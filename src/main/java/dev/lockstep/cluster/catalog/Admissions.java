@@ -2,51 +2,37 @@ package dev.lockstep.cluster.catalog;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
-import dev.lockstep.base.model.NodeId;
-import dev.lockstep.base.model.StoreId;
 import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// Decides which nodes may join the cluster. A joining node is identified by the id of its state directory (its
 /// *store*). If several nodes present the secret of one invitation, only the node whose request comes first in
 /// the log is admitted. The catalog records the admission, so the admission survives a restart.
 final class Admissions {
-    /// The maximum number of unused invitations. At this limit, a new invitation replaces the invitation that
-    /// would expire first.
+    /// At this number of unused invitations, a new one replaces the one that would expire first.
     static final int INVITATIONS_MAX = 64;
 
     private Admissions() {}
 
     static OrderedStore.Batch invite(OrderedStore.Records records, Command.Invite invite) {
         OrderedStore.Batch batch = new OrderedStore.Batch();
-        Oldest oldest = new Oldest();
-        records.scan(Keys.first(Keys.INVITATION), Keys.after(Keys.INVITATION), oldest::take);
-        if (oldest.count >= INVITATIONS_MAX && oldest.key != null) {
-            batch.delete(oldest.key);
+        Map<Bytes, Long> expiries = new LinkedHashMap<>();
+        records.forEach(
+                Keys.INVITATION,
+                (key, until) -> expiries.put(key, until.buffer().getLong()));
+        if (expiries.size() >= INVITATIONS_MAX) {
+            batch.delete(Collections.min(expiries.entrySet(), Map.Entry.comparingByValue())
+                    .getKey());
         }
         return batch.put(Keys.invitation(invite.secret()), Bytes.ofLong(invite.untilMillis()));
     }
 
-    private static final class Oldest {
-        private @Nullable Bytes key;
-        private long untilMillis = Long.MAX_VALUE;
-        private int count;
-
-        private boolean take(Bytes invitation, Bytes until) {
-            count++;
-            if (until.buffer().getLong() < untilMillis) {
-                untilMillis = until.buffer().getLong();
-                key = invitation;
-            }
-            return true;
-        }
-    }
-
-    /// Admits a new node, and marks the invitation as used. Returns an empty batch if the invitation is unknown
-    /// or already used.
+    /// Marks the invitation as used. Returns an empty batch if it is unknown or already used.
     static OrderedStore.Batch admit(OrderedStore.Records records, Command.Admit admit) {
         OrderedStore.Batch batch = new OrderedStore.Batch();
         if (invitedUntil(records, admit.secret()).isPresent()) {
@@ -59,9 +45,5 @@ final class Admissions {
     static Optional<Long> invitedUntil(OrderedStore.Records records, Digest secret) {
         return Optional.ofNullable(records.get(Keys.invitation(secret)))
                 .map(until -> until.buffer().getLong());
-    }
-
-    static Optional<StoreId> admitted(OrderedStore.Records records, NodeId node) {
-        return Optional.ofNullable(records.get(Keys.admitted(node))).map(store -> new StoreId(store.toUtf8()));
     }
 }

@@ -8,6 +8,7 @@ import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.Outcome;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.records.Operations;
 import dev.lockstep.cluster.catalog.records.Result;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -15,8 +16,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
-import java.util.SequencedSet;
 import java.util.Set;
 
 /// The effect of one commit on the catalog.
@@ -49,12 +48,31 @@ public record Applied(
         Map<Digest, Bytes> contents,
         List<Superseded> superseded) {
     public Applied {
-        SequencedSet<EntryId> touchedInOrder = new LinkedHashSet<>(touched);
-        SequencedMap<Digest, Bytes> contentsInOrder = new LinkedHashMap<>(contents);
+
         outcomes = List.copyOf(outcomes);
-        touched = Collections.unmodifiableSequencedSet(touchedInOrder);
-        contents = Collections.unmodifiableSequencedMap(contentsInOrder);
+        touched = Collections.unmodifiableSequencedSet(new LinkedHashSet<>(touched));
+        contents = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(contents));
         superseded = List.copyOf(superseded);
+    }
+
+    static Applied withoutEntries(
+            long logIndex,
+            Optional<OperationId> operation,
+            Result result,
+            Operations.Answer answer,
+            Map<Digest, Bytes> contents) {
+        return new Applied(
+                logIndex,
+                operation,
+                result,
+                answer.checksum(),
+                answer.outcomes(),
+                Set.of(),
+                Map.of(),
+                Set.of(),
+                Set.of(),
+                contents,
+                List.of());
     }
 
     /// The former content of a file, after the file was overwritten or deleted.

@@ -16,6 +16,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.base.model.naming.AttributeSelection;
+import dev.lockstep.base.model.naming.ConflictMark;
 import dev.lockstep.cluster.catalog.records.CatalogName;
 import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
@@ -30,6 +31,7 @@ import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.records.Operations;
 import dev.lockstep.cluster.catalog.records.PeakSizes;
 import dev.lockstep.cluster.catalog.records.Provenance;
+import dev.lockstep.cluster.catalog.records.RecordCodec;
 import dev.lockstep.cluster.catalog.records.Result;
 import dev.lockstep.cluster.catalog.records.SentContents;
 import dev.lockstep.cluster.catalog.records.Session;
@@ -39,12 +41,16 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 import dev.lockstep.disk.index.Workspace;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -103,53 +109,107 @@ public final class Catalog implements AutoCloseable {
 
     /// A consistent state of the catalog. A view is passed to a callback, and is valid only until the callback
     /// returns.
-    public interface View {
-        long appliedIndex();
+    public static final class View {
+        private final OrderedStore.Records records;
+        private final Summary summary;
+
+        View(OrderedStore.Records records, Summary summary) {
+            this.records = records;
+            this.summary = summary;
+        }
+
+        OrderedStore.Records records() {
+            return records;
+        }
+
+        Summary summary() {
+            return summary;
+        }
+
+        public long appliedIndex() {
+            return summary.appliedIndex();
+        }
 
         /// Returns the newest log format that any applied command has used, or 1 if no command was applied.
-        int format();
+        public int format() {
+            Bytes highest = records.get(Keys.FORMAT);
+            return highest == null ? 1 : highest.at(0);
+        }
 
-        @Nullable
-        Entry entry(EntryId id);
+        public @Nullable Entry entry(EntryId id) {
+            Bytes stored = records.get(Keys.entry(id));
+            return stored == null ? null : RecordCodec.entry(stored);
+        }
 
-        @Nullable
-        Entry child(EntryId parent, Name name);
+        public @Nullable Entry child(EntryId parent, Name name) {
+            Bytes id = records.get(Keys.child(new CatalogName(parent, name)));
+            return id == null ? null : linked(id);
+        }
 
         /// Visits the entries of a directory in the order of their names.
-        void forEachChild(EntryId parent, Consumer<Entry> action);
+        public void forEachChild(EntryId parent, Consumer<Entry> action) {
+            records.forEach(Keys.firstChild(parent), Keys.afterChildren(parent), (_, id) -> action.accept(linked(id)));
+        }
 
         /// Returns the first `limit` entries of a directory, sorted by name.
-        default List<Entry> children(EntryId parent, int limit) {
+        public List<Entry> children(EntryId parent, int limit) {
             return children(parent, null, limit);
         }
 
         /// Returns the next page of the entries of a directory, sorted by name.
         ///
         /// @param after the last name of the previous page; null for the first page
-        List<Entry> children(EntryId parent, @Nullable Name after, int limit);
+        public List<Entry> children(EntryId parent, @Nullable Name after, int limit) {
+            List<Entry> children = new ArrayList<>();
+            Bytes from = after == null ? Bytes.EMPTY : Keys.successor(after.bytes());
+            records.scan(Keys.firstChild(parent, from), Keys.afterChildren(parent), (_, id) -> {
+                children.add(linked(id));
+                return children.size() < limit;
+            });
+            return children;
+        }
 
         /// Visits all entries in the order of their ids.
-        void forEachEntry(Consumer<Entry> action);
+        public void forEachEntry(Consumer<Entry> action) {
+            records.forEach(Keys.ENTRY, (_, stored) -> action.accept(RecordCodec.entry(stored)));
+        }
 
         /// Visits the name and id of every entry, directory by directory. This is faster than
         /// [#forEachEntry], because the entries themselves are not read.
-        void forEachName(BiConsumer<CatalogName, EntryId> action);
+        public void forEachName(BiConsumer<CatalogName, EntryId> action) {
+            records.forEach(Keys.CHILD, (key, id) -> action.accept(Keys.catalogName(key), Keys.id(id)));
+        }
 
         /// Returns the next page of all entries, sorted by id.
         ///
         /// @param after the last id of the previous page, which may belong to an entry that has since been
         ///     deleted. Pass the id of the root for the first page
-        List<Entry> entriesAfter(EntryId after, int limit);
+        public List<Entry> entriesAfter(EntryId after, int limit) {
+            List<Entry> entries = new ArrayList<>();
+            records.scan(Keys.entry(new EntryId(after.value() + 1)), Keys.after(Keys.ENTRY), (_, stored) -> {
+                entries.add(RecordCodec.entry(stored));
+                return entries.size() < limit;
+            });
+            return entries;
+        }
 
         /// @return null if the entry does not exist
-        @Nullable
-        RelativePath path(EntryId id);
+        public @Nullable RelativePath path(EntryId id) {
+            Deque<Name> names = new ArrayDeque<>();
+            EntryId at = id;
+            while (!at.equals(EntryId.ROOT)) {
+                Entry entry = entry(at);
+                if (entry == null) {
+                    return null;
+                }
+                names.addFirst(entry.name());
+                at = entry.parent();
+            }
+            return new RelativePath(List.copyOf(names));
+        }
 
-        /// Builds the [EntryPath] for `name` in the directory `parent`. Proposed changes use this type for
-        /// their paths.
-        ///
         /// @param parent an existing directory, or the root
-        default EntryPath entryPath(EntryId parent, Name name) {
+        public EntryPath entryPath(EntryId parent, Name name) {
             List<EntryPath.Ancestor> steps = new ArrayList<>();
             for (Entry above = entry(parent); above != null; above = entry(above.parent())) {
                 steps.add(new EntryPath.Ancestor(above.id(), above.name()));
@@ -158,46 +218,96 @@ public final class Catalog implements AutoCloseable {
         }
 
         /// @return empty if the path does not exist or is the root. The root has no entry
-        Optional<Entry> find(RelativePath path);
+        public Optional<Entry> find(RelativePath path) {
+            EntryId at = EntryId.ROOT;
+            @Nullable Entry found = null;
+            for (Name name : path.names()) {
+                found = child(at, name);
+                if (found == null) {
+                    return Optional.empty();
+                }
+                at = found.id();
+            }
+            return Optional.ofNullable(found);
+        }
 
-        long entries();
+        public long entries() {
+            return summary.entries();
+        }
 
-        long fileBytes();
+        public long fileBytes() {
+            return summary.fileBytes();
+        }
 
         /// Returns the [TreeDigest] of all entries.
-        Digest digest();
+        public Digest digest() {
+            return summary.digest();
+        }
 
         /// Returns the oldest conflict copies, sorted by id.
-        default List<Entry> conflictCopies(int limit) {
+        public List<Entry> conflictCopies(int limit) {
             return conflictCopies(EntryId.ROOT, limit);
         }
 
         /// Returns the next page of conflict copies, sorted by id.
         ///
         /// @param after the last id of the previous page, even if that entry has been deleted
-        List<Entry> conflictCopies(EntryId after, int limit);
+        public List<Entry> conflictCopies(EntryId after, int limit) {
+            List<Entry> copies = new ArrayList<>();
+            EntryId first = new EntryId(after.value() + 1);
+            records.scan(Keys.conflictCopy(first), Keys.after(Keys.CONFLICT_COPY), (key, _) -> {
+                if (copies.size() < limit) {
+                    copies.add(linked(key));
+                }
+                return copies.size() < limit;
+            });
+            return copies;
+        }
 
         /// Visits the conflict copies of a file or symlink. The result can include extra copies: for `a.txt`,
         /// this also visits the conflict copies of `a.pdf` in the same directory.
-        void forEachConflictCopy(Entry original, Consumer<Entry> action);
+        public void forEachConflictCopy(Entry original, Consumer<Entry> action) {
+            Bytes beginning = ConflictMark.beginning(original.name());
+            records.forEach(
+                    Keys.firstChild(original.parent(), beginning),
+                    Keys.afterChildren(original.parent(), beginning),
+                    (_, id) -> {
+                        Entry copy = linked(id);
+                        if (copy.isConflictCopy()) {
+                            action.accept(copy);
+                        }
+                    });
+        }
 
-        long conflictCopyCount();
+        public long conflictCopyCount() {
+            return summary.conflictCopies();
+        }
 
         /// Returns the outcomes of the changes in a proposal.
         ///
         /// @return an empty list if the proposal did not take effect, if a different proposal with the same
         ///     id took effect, or if the outcomes have expired
-        List<Outcome> outcomes(Receipt proposal);
+        public List<Outcome> outcomes(Receipt proposal) {
+            Operations.Answer answer = Operations.answer(records, proposal.operation());
+            return proposal.matches(new Receipt(proposal.operation(), answer.checksum()))
+                    ? answer.outcomes()
+                    : List.of();
+        }
 
-        Session session(NodeId node);
+        public Session session(NodeId node) {
+            Operations last = Operations.of(records, node);
+            return new Session(last.incarnation(), last.isRevocable());
+        }
 
         /// Returns whether a file or symlink was removed from the catalog because an ignore rule matches its
         /// path. Returns false once the history record of that removal has expired.
-        boolean isReleased(EntryId id);
+        public boolean isReleased(EntryId id) {
+            return records.get(Keys.released(id)) != null;
+        }
 
         /// Returns the entry for each component of a path, such as `a`, `a/b` and `a/b/c`. The list ends
         /// before the first component that does not exist.
-        default List<Entry> along(RelativePath path) {
+        public List<Entry> along(RelativePath path) {
             List<Entry> entries = new ArrayList<>();
             for (Name name : path.names()) {
                 Entry next = child(
@@ -216,17 +326,23 @@ public final class Catalog implements AutoCloseable {
         ///
         /// @param limit the maximum number of records. The records of the earliest deleted entries are
         ///     omitted first
-        List<HistoryRecord> history(RelativePath path, int limit);
+        public List<HistoryRecord> history(RelativePath path, int limit) {
+            return new HistoryReader(records).of(path, find(path).orElse(null), limit);
+        }
 
         /// Like [#history], but also includes files that were renamed away from the path. This method is
         /// slow, so call it inside [Catalog#walk], which does not block commits.
-        NameHistory versions(RelativePath path);
+        public NameHistory versions(RelativePath path) {
+            return new NameHistory(this, path);
+        }
 
         /// Returns the newest history record of an existing file or symlink.
-        Optional<HistoryRecord> latest(Entry live);
+        public Optional<HistoryRecord> latest(Entry live) {
+            return new HistoryReader(records).current(live);
+        }
 
         /// Returns how the current content of a file was written, for example by appending.
-        default Provenance provenance(Entry live) {
+        public Provenance provenance(Entry live) {
             return latest(live)
                     .flatMap(HistoryRecord::state)
                     .map(HistoryRecord.State::provenance)
@@ -235,86 +351,138 @@ public final class Catalog implements AutoCloseable {
 
         /// Returns the history record that was written when a file or symlink was removed from the catalog.
         /// Returns empty if there is no such record, or if the record has expired.
-        Optional<HistoryRecord> end(EntryId id);
+        public Optional<HistoryRecord> end(EntryId id) {
+            return new HistoryReader(records).end(id);
+        }
 
-        /// Searches the [#versions] of a path for a revision. Returns the history record of the revision, or
-        /// empty if there is none.
-        Optional<HistoryRecord> history(RelativePath path, Revision revision);
+        /// Searches the [#versions] of a path for a revision.
+        public Optional<HistoryRecord> history(RelativePath path, Revision revision) {
+            return new HistoryReader(records)
+                    .at(path, find(path).orElse(null), revision)
+                    .or(() -> versions(path).at(revision));
+        }
 
         /// Lists the history records of all old file versions, one page per call. The version that was
         /// replaced or deleted earliest comes first.
         ///
         /// @param after the last record of the previous page, even if it has expired; null for the first page
-        List<HistoryRecord> superseded(@Nullable HistoryRecord after, int limit);
+        public List<HistoryRecord> superseded(@Nullable HistoryRecord after, int limit) {
+            return new HistoryReader(records).superseded(after, limit);
+        }
 
-        /// Returns up to `limit` history records of file versions that were replaced or deleted after
-        /// `logIndex`.
-        List<HistoryRecord> supersededSince(long logIndex, int limit);
+        /// Returns the history records of the versions that were replaced or deleted after `logIndex`.
+        public List<HistoryRecord> supersededSince(long logIndex, int limit) {
+            return new HistoryReader(records).supersededSince(logIndex, limit);
+        }
 
         /// Calls the action once for each file or symlink that has old versions. The action receives the
         /// history records of these versions, oldest first.
-        void forEachHistory(Consumer<List<HistoryRecord>> action);
+        public void forEachHistory(Consumer<List<HistoryRecord>> action) {
+            new HistoryReader(records).each(action);
+        }
 
         /// Returns the history records of the entry that was most recently deleted at a path, oldest first.
         /// The path must be a result of [#deletedBelow].
-        List<HistoryRecord> lastDeleted(RelativePath path);
+        public List<HistoryRecord> lastDeleted(RelativePath path) {
+            return new HistoryReader(records).lastDeleted(path);
+        }
 
         /// Returns whether a deletion is the most recent deletion at its path.
-        boolean isLastDeleted(HistoryRecord end);
+        public boolean isLastDeleted(HistoryRecord end) {
+            return new HistoryReader(records).isLastDeleted(end);
+        }
 
         /// Returns the paths of the deleted files and symlinks below a directory, sorted by their bytes.
         /// Paths that are in use again are omitted.
         ///
         /// @param limit the maximum number of deleted paths to read. Fewer are read if the paths are very
         ///     long
-        List<RelativePath> deletedBelow(RelativePath directory, int limit);
+        public List<RelativePath> deletedBelow(RelativePath directory, int limit) {
+            return new HistoryReader(records)
+                    .deletedBelow(directory, limit).stream()
+                            .filter(path -> find(path).isEmpty())
+                            .toList();
+        }
 
         /// Returns the number of history records, not counting the records of current file versions.
-        long historyRecords();
+        public long historyRecords() {
+            return summary.history();
+        }
 
         /// Returns the journal records of the commits after a log index, in log order.
         ///
         /// @param after a log index. If it is less than [#journalSince], records may be missing
         /// @param limit the number of records to return. The result can be longer, because a commit is never
         ///     split, or shorter if the paths are very long; see [JournalLine#isFull]
-        List<JournalLine> journal(long after, int limit);
+        public List<JournalLine> journal(long after, int limit) {
+            return Journal.read(records, after, limit);
+        }
 
         /// Visits the journal records of the commits after a log index, until the visitor returns false. The
         /// visitor also receives the position of each record: its log index and its number within the commit.
-        void scanJournal(long after, BiPredicate<Revision, JournalLine> visitor);
+        public void scanJournal(long after, BiPredicate<Revision, JournalLine> visitor) {
+            records.scan(
+                    Keys.journal(after + 1, 0),
+                    Keys.after(Keys.JOURNAL),
+                    (key, stored) ->
+                            visitor.test(Keys.journalPosition(key), Journal.line(Keys.journalIndex(key), stored)));
+        }
 
-        long journalLines();
+        public long journalLines() {
+            return summary.journal().lines();
+        }
 
         /// Returns the log index from which the journal is complete. Every later change has a journal record,
         /// unless a user has erased that record.
-        long journalSince();
+        public long journalSince() {
+            return summary.journal().since();
+        }
 
         /// Returns the oldest log index for which the tree can be reconstructed. Between this index and
         /// [#journalSince], the intermediate versions of frequently saved files are missing.
-        long oldestMoment();
+        public long oldestMoment() {
+            return new ThinnedHistory(records).oldestMoment(summary.journal());
+        }
 
         /// Returns the time of the most recent file deletion whose record was evicted because the history was
         /// full. Returns 0 if no such record was evicted.
-        long forgottenDeletionMillis();
+        public long forgottenDeletionMillis() {
+            return new ThinnedHistory(records).forgottenMillis();
+        }
 
-        PeakSizes peaks();
+        public PeakSizes peaks() {
+            return PeakSizes.of(records);
+        }
 
-        LockTable locks();
+        public LockTable locks() {
+            return new LockTable(records);
+        }
 
-        CredentialTable credentials();
+        public CredentialTable credentials() {
+            return new CredentialTable(records);
+        }
 
         /// Returns the id of the last [Command.NoteRecovery], or 0 if there is none.
-        long recovery();
+        public long recovery() {
+            Bytes id = records.get(Keys.RECOVERY);
+            return id == null ? 0 : id.buffer().getLong();
+        }
 
         /// Returns the largest size that the folder has had recently, according to [#peaks].
-        default FolderSize largestSize() {
+        public FolderSize largestSize() {
             return peaks().largest(new FolderSize(entries(), fileBytes()));
         }
 
-        ErasureProgress erasureProgress();
+        public ErasureProgress erasureProgress() {
+            return ErasureProgress.of(records);
+        }
 
         /// Returns the recorded erasures, keyed by the log index of the command that started each erasure.
-        NavigableMap<Long, Erasure> erasures();
+        public NavigableMap<Long, Erasure> erasures() {
+            NavigableMap<Long, Erasure> all = new TreeMap<>();
+            records.forEach(Keys.ERASURE, (key, stored) -> all.put(Keys.erasureIndex(key), Erasure.decode(stored)));
+            return all;
+        }
 
         /// Returns the tree as it would be without the changes after a log index.
         ///
@@ -323,27 +491,50 @@ public final class Catalog implements AutoCloseable {
         /// @param node if not null, only the changes of this node are undone. An entry that another node
         ///     changed later keeps its current state
         /// @param scope temporary storage for the differences from the current tree
-        default CatalogAsOf before(long since, @Nullable NodeId node, Workspace.Scope scope) {
+        public CatalogAsOf before(long since, @Nullable NodeId node, Workspace.Scope scope) {
             return before(since, node, _ -> true, scope);
         }
 
         /// @param only selects the changes of `node` that are undone. Its other changes count like those of another
         /// node
-        CatalogAsOf before(long since, @Nullable NodeId node, Predicate<JournalLine> only, Workspace.Scope scope);
+        public CatalogAsOf before(
+                long since, @Nullable NodeId node, Predicate<JournalLine> only, Workspace.Scope scope) {
+            return new CatalogAsOf(this, since, node, only, scope);
+        }
 
         /// Returns the ids of a node's former state directories that have been replaced. The node may not
         /// rejoin the cluster with any of these state directories.
-        Set<StoreId> lostStores(NodeId node);
+        public Set<StoreId> lostStores(NodeId node) {
+            Set<StoreId> stores = new TreeSet<>();
+            records.scan(
+                    Keys.firstLostStore(node), Keys.afterLostStores(node), (key, _) -> stores.add(Keys.lostStore(key)));
+            return stores;
+        }
 
-        /// Returns when an invitation expires, in milliseconds since 1970, or empty if it is unknown or
-        /// already used.
-        Optional<Long> invitedUntil(Digest secret);
+        /// Returns when an invitation expires, in milliseconds since 1970, or empty if it is unknown or used.
+        public Optional<Long> invitedUntil(Digest secret) {
+            return Admissions.invitedUntil(records, secret);
+        }
 
         /// Returns the id of the state directory with which a node was most recently admitted to the cluster.
-        Optional<StoreId> admitted(NodeId node);
+        public Optional<StoreId> admitted(NodeId node) {
+            return Optional.ofNullable(records.get(Keys.admitted(node))).map(store -> new StoreId(store.toUtf8()));
+        }
 
         /// Returns the voter removal that is in progress, or the most recent removal if none is in progress.
-        Optional<VoterRemoval.Recorded> removal();
+        public Optional<VoterRemoval.Recorded> removal() {
+            return VoterRemoval.current(records);
+        }
+
+        /// @param link a key or value that ends with the id of the entry
+        private Entry linked(Bytes link) {
+            EntryId id = Keys.id(link);
+            Entry entry = entry(id);
+            if (entry == null) {
+                throw new IllegalStateException("the catalog is damaged: it refers to the missing entry " + id);
+            }
+            return entry;
+        }
     }
 
     public HistoryLimits limits() {
@@ -373,42 +564,17 @@ public final class Catalog implements AutoCloseable {
         Optional<OperationId> operation = known instanceof Command.Propose(Proposal proposal)
                 ? Optional.of(proposal.operation())
                 : Optional.empty();
-        Decided decided =
-                logIndex <= appliedIndex() ? Decided.nothing(Result.REPEATED) : decide(logIndex, known, command);
-        return new Applied(
-                logIndex,
-                operation,
-                decided.result,
-                decided.answer.checksum(),
-                decided.answer.outcomes(),
-                decided.touched,
-                decided.entries,
-                decided.moved,
-                decided.emptied,
-                contents,
-                decided.superseded);
-    }
-
-    private record Decided(
-            Result result,
-            Operations.Answer answer,
-            Set<EntryId> touched,
-            Map<EntryId, Entry> entries,
-            Set<EntryId> moved,
-            Set<EntryId> emptied,
-            List<Applied.Superseded> superseded) {
-        static Decided nothing(Result result) {
-            return new Decided(result, Operations.Answer.NONE, Set.of(), Map.of(), Set.of(), Set.of(), List.of());
+        if (logIndex <= appliedIndex() || known == null) {
+            Result result = logIndex <= appliedIndex() ? Result.REPEATED : Result.UNREADABLE;
+            advance(logIndex);
+            return Applied.withoutEntries(logIndex, operation, result, Operations.Answer.NONE, contents);
         }
+        return decide(logIndex, known, command, contents);
     }
 
-    private Decided decide(long logIndex, @Nullable Command command, Bytes bytes) {
+    private Applied decide(long logIndex, Command command, Bytes bytes, Map<Digest, Bytes> contents) {
         return switch (command) {
-            case null -> {
-                advance(logIndex);
-                yield Decided.nothing(Result.UNREADABLE);
-            }
-            case Command.Propose(Proposal proposal) -> propose(logIndex, proposal, Receipt.checksum(bytes));
+            case Command.Propose(Proposal proposal) -> propose(logIndex, proposal, Receipt.checksum(bytes), contents);
             case Command.PermitReplacement(NodeId node, StoreId old) ->
                 put(logIndex, Keys.lostStore(node, old), Bytes.EMPTY);
             case Command.Invite invite -> write(logIndex, Admissions.invite(store.records(), invite));
@@ -432,31 +598,31 @@ public final class Catalog implements AutoCloseable {
         };
     }
 
-    private Decided put(long logIndex, Bytes key, Bytes value) {
+    private Applied put(long logIndex, Bytes key, Bytes value) {
         return write(logIndex, new OrderedStore.Batch().put(key, value));
     }
 
-    private Decided write(long logIndex, OrderedStore.Batch batch) {
+    private Applied write(long logIndex, OrderedStore.Batch batch) {
         commit(batch, summary.at(logIndex));
-        return Decided.nothing(Result.APPLIED);
+        return Applied.withoutEntries(logIndex, Optional.empty(), Result.APPLIED, Operations.Answer.NONE, Map.of());
     }
 
-    private Decided changeHistory(long logIndex, HistoryCommand command) {
+    private Applied changeHistory(long logIndex, HistoryCommand command) {
         OrderedStore.Batch batch = new OrderedStore.Batch();
         ErasureRules erasure = new ErasureRules(store.records(), batch, logIndex);
         Summary after = summary.at(logIndex);
         switch (command) {
             case HistoryCommand.BeginPeriod begin ->
-                bounds.beginPeriod(begin, new StoreView(store.records(), summary), batch);
+                bounds.beginPeriod(begin, new View(store.records(), summary), batch);
             case HistoryCommand.OrderErasure order -> erasure.order(order);
             case HistoryCommand.EraseRecords part -> after = erasure.erase(part, after, bounds, journal);
             case HistoryCommand.ConfirmErasure confirmation -> erasure.confirm(confirmation);
         }
         commit(batch, after);
-        return Decided.nothing(Result.APPLIED);
+        return Applied.withoutEntries(logIndex, Optional.empty(), Result.APPLIED, Operations.Answer.NONE, Map.of());
     }
 
-    private Decided propose(long logIndex, Proposal proposal, long checksum) {
+    private Applied propose(long logIndex, Proposal proposal, long checksum, Map<Digest, Bytes> contents) {
         OperationId operation = proposal.operation();
         OrderedStore.Records records = store.records();
         Operations before = Operations.of(records, operation.node());
@@ -467,7 +633,7 @@ public final class Catalog implements AutoCloseable {
             commit(batch, summary.at(logIndex));
             Operations.Answer known =
                     result == Result.DUPLICATE ? Operations.answer(records, operation) : Operations.Answer.NONE;
-            return new Decided(result, known, Set.of(), Map.of(), Set.of(), Set.of(), List.of());
+            return Applied.withoutEntries(logIndex, Optional.of(operation), result, known, contents);
         }
         Draft draft = new Draft(records, summary);
         HistoryRecord.Signature signature = new HistoryRecord.Signature(operation.node(), proposal.clockMillis());
@@ -488,14 +654,24 @@ public final class Catalog implements AutoCloseable {
                 batch,
                 after);
         commit(batch, after.with(extent));
-        return new Decided(
-                result, answer, touched, draft.changed(), draft.moved(), emptied(proposal, draft), draft.superseded());
+        return new Applied(
+                logIndex,
+                Optional.of(operation),
+                result,
+                checksum,
+                outcomes,
+                touched,
+                draft.changed(),
+                draft.moved(),
+                emptied(proposal, draft),
+                contents,
+                draft.superseded());
     }
 
     /// Computes [Applied#emptied]. When a node deletes a directory recursively, it proposes a conditional
     /// deletion for each entry. The first precondition of each such deletion names the top directory of the
     /// recursive deletion.
-    private static Set<EntryId> emptied(Proposal proposal, Tree after) {
+    private static Set<EntryId> emptied(Proposal proposal, Draft after) {
         return proposal.changes().stream()
                 .flatMap(change ->
                         change instanceof Change.Conditional conditional && change.first() instanceof Change.Delete
@@ -554,10 +730,22 @@ public final class Catalog implements AutoCloseable {
     public <T extends @Nullable Object> T read(Function<View, T> reader) {
         lock.readLock().lock();
         try {
-            return reader.apply(new StoreView(store.records(), summary));
+            return reader.apply(new View(store.records(), summary));
         } finally {
             lock.readLock().unlock();
         }
+    }
+
+    public @Nullable Entry entry(EntryId id) {
+        return this.<@Nullable Entry>read(view -> view.entry(id));
+    }
+
+    public @Nullable RelativePath path(EntryId id) {
+        return this.<@Nullable RelativePath>read(view -> view.path(id));
+    }
+
+    public Optional<Entry> find(RelativePath path) {
+        return read(view -> view.find(path));
     }
 
     /// Like [#read], but for slow functions. Commits continue while the function runs, but the function does not
@@ -573,18 +761,16 @@ public final class Catalog implements AutoCloseable {
             lock.readLock().unlock();
         }
         try (pin) {
-            return reader.apply(new StoreView(new CachedEntries(pin), now));
+            return reader.apply(new View(new CachedEntries(pin), now));
         }
     }
 
-    /// Estimates the size of the file that [Pinned#writeTo] would write. This method is thread-safe and takes no
-    /// lock.
+    /// Estimates the size of the file that [Pinned#writeTo] would write. Thread-safe, and takes no lock.
     public long estimatedSnapshotBytes() {
         return SnapshotFile.estimatedBytes(summary);
     }
 
-    /// Returns a frozen view of the current state, without copying the data. Only the thread that applies commits
-    /// may call this.
+    /// Returns a frozen view of the current state without copying it. Only the applying thread may call this.
     public Pinned pin() {
         return new Pinned(summary.appliedIndex(), store.pin());
     }

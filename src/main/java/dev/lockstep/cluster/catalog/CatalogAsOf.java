@@ -1,7 +1,6 @@
 package dev.lockstep.cluster.catalog;
 
 import dev.lockstep.base.model.Bytes;
-import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
@@ -33,11 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// The earlier entries are read from the journal, and heap usage does not depend on their number. An instance is
 /// valid only as long as the view and the temporary storage (`scope`) that were passed to the constructor.
 public final class CatalogAsOf {
-    /// The maximum number of directory entries that are held in memory while a directory of the earlier tree is
-    /// listed.
+    /// The maximum number of entries that are held in memory while a directory of the earlier tree is listed.
     private static final int CHILDREN_PART = 1_000;
 
-    private final StoreView now;
+    private final Catalog.View now;
     private final long since;
     private final boolean isThinned;
     private final boolean hasImages;
@@ -52,7 +50,8 @@ public final class CatalogAsOf {
     private final SpillingSet<EntryId> disputed;
 
     /// See [Catalog.View#before].
-    CatalogAsOf(StoreView now, long since, @Nullable NodeId node, Predicate<JournalLine> only, Workspace.Scope scope) {
+    CatalogAsOf(
+            Catalog.View now, long since, @Nullable NodeId node, Predicate<JournalLine> only, Workspace.Scope scope) {
         this.now = now;
         this.since = since;
         this.hasImages = now.format() >= CommandCodec.DATABASES;
@@ -70,7 +69,7 @@ public final class CatalogAsOf {
     /// Returns a view of the earlier tree. Only the entries are reconstructed: the view still reports the current
     /// totals and the current history.
     public Catalog.View view() {
-        return new StoreView(new CachedEntries(new Undone()), now.summary());
+        return new Catalog.View(new CachedEntries(new Undone()), now.summary());
     }
 
     /// Returns the entries that changed after the earlier log index, sorted by id. Each entry id is paired with
@@ -79,8 +78,7 @@ public final class CatalogAsOf {
         return undone.cursor(null);
     }
 
-    /// Returns the entries that are not reverted because another node has changed them too. This applies only if
-    /// the changes of a single node are being undone, and the other node's change came later.
+    /// Returns the entries that are not reverted, because another node changed them after the selected node.
     public Cursor<EntryId> disputed() {
         return disputed.cursor();
     }
@@ -169,8 +167,7 @@ public final class CatalogAsOf {
 
     // --- reading ---
 
-    /// Returns the encoded entry as it was before the change that a journal record describes. Returns null if
-    /// that change created the entry.
+    /// Returns the encoded entry as it was before a journal record's change, or null if the change created it.
     private @Nullable Bytes before(Revision line) {
         Bytes stored = now.records().get(Keys.journal(line.logIndex(), line.position()));
         if (stored == null) {
@@ -185,10 +182,9 @@ public final class CatalogAsOf {
     private Bytes withKeptImage(Bytes stored) {
         Entry entry = RecordCodec.entry(stored);
         List<HistoryRecord> old = new ArrayList<>();
-        if (entry.content() instanceof Content.File file
-                && DatabaseFiles.isPossibleSize(file.sizeBytes())
+        if (DatabaseFiles.mayBeDatabase(entry.content())
                 && now.records().get(Keys.history(entry.id(), entry.revision())) == null) {
-            new HistoryReader(now.records()).addSuperseded(entry.id(), old);
+            old.addAll(new HistoryReader(now.records()).oldVersions(entry.id()));
         }
         int next = (int) old.stream()
                 .takeWhile(one -> one.revision().compareTo(entry.revision()) < 0)
@@ -197,15 +193,11 @@ public final class CatalogAsOf {
             return stored;
         }
         HistoryRecord.State kept = old.get(next - 1).state().orElseThrow();
-        return RecordCodec.encode(new Entry(
-                entry.id(),
-                entry.parent(),
-                entry.name(),
+        return RecordCodec.encode(entry.holding(
                 kept.content(),
                 entry.attributes().modifiedAt(kept.attributes().mtimeNanos()),
                 kept.contentRevision(),
-                entry.changed(),
-                entry.isConflictCopy()));
+                entry.changed()));
     }
 
     /// A view of the catalog's records in which each changed entry has its earlier state and name.
@@ -218,8 +210,7 @@ public final class CatalogAsOf {
                     yield line == null ? now.records().get(key) : before(line);
                 }
                 case Keys.CHILD -> child(key);
-                // A `LATEST` record describes the current revision, so it is hidden for an entry that is shown in
-                // an earlier state.
+                // A `LATEST` record describes the current revision, so it does not apply to an earlier state.
                 case Keys.LATEST ->
                     undone.get(Keys.id(key)) == null ? now.records().get(key) : null;
                 default -> now.records().get(key);

@@ -20,7 +20,7 @@ public record CredentialTable(OrderedStore.Records records) {
 
     public SortedMap<String, ClusterCredential> all() {
         SortedMap<String, ClusterCredential> all = new TreeMap<>();
-        records.forEach(Keys.first(Keys.CREDENTIAL), Keys.after(Keys.CREDENTIAL), (_, stored) -> {
+        records.forEach(Keys.CREDENTIAL, (_, stored) -> {
             ClusterCredential credential = ClusterCredential.decode(stored);
             all.put(credential.name(), credential);
         });

@@ -31,9 +31,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The working copy of the tree while a commit is being applied. It shows the stored entries together with the
-/// changes that the commit has made so far. Only the thread that applies commits may use this class.
-final class Draft implements Tree {
+/// The working copy of the tree that [Rules] changes while a commit is being applied. It shows the stored entries
+/// together with the changes that the commit has made so far. Only the thread that applies commits may use this class.
+final class Draft {
     private static final Name FIRST_NAME = new Name(Bytes.wrap(new byte[] {1}));
 
     private final OrderedStore.Records stored;
@@ -71,14 +71,14 @@ final class Draft implements Tree {
         by = signature;
     }
 
-    @Override
-    public @Nullable Entry entry(EntryId id) {
+    @Nullable
+    Entry entry(EntryId id) {
         Optional<Entry> changed = entries.get(id);
         return changed != null ? changed.orElse(null) : storedEntry(id);
     }
 
-    @Override
-    public @Nullable Entry child(CatalogName catalogName) {
+    @Nullable
+    Entry child(CatalogName catalogName) {
         Optional<EntryId> changed = links.get(catalogName);
         if (changed != null) {
             return changed.map(this::entry).orElse(null);
@@ -87,8 +87,7 @@ final class Draft implements Tree {
         return id == null ? null : entry(Keys.id(id));
     }
 
-    @Override
-    public boolean hasChildren(EntryId directory) {
+    boolean hasChildren(EntryId directory) {
         CatalogName first = new CatalogName(directory, FIRST_NAME);
         CatalogName end = new CatalogName(new EntryId(directory.value() + 1), FIRST_NAME);
         if (links.subMap(first, end).values().stream().anyMatch(Optional::isPresent)) {
@@ -102,23 +101,23 @@ final class Draft implements Tree {
         return found[0];
     }
 
-    @Override
-    public int format() {
+    /// Returns the newest log format that any command has used, including the command that is being applied.
+    int format() {
         if (format == 0) {
-            format = new StoreView(stored, before).format();
+            format = new Catalog.View(stored, before).format();
         }
         return format;
     }
 
-    @Override
-    public EntryId newId() {
+    /// Returns an entry id that has never been used.
+    EntryId newId() {
         EntryId id = nextId;
         nextId = new EntryId(id.value() + 1);
         return id;
     }
 
-    @Override
-    public void put(Entry entry) {
+    /// Creates or updates an entry, and frees the entry's previous name. No other entry may have the new name.
+    void put(Entry entry) {
         Entry old = entry(entry.id());
         CatalogName name = CatalogName.of(entry);
         boolean isLinked = old != null && CatalogName.of(old).equals(name) && !links.containsKey(name);
@@ -135,28 +134,30 @@ final class Draft implements Tree {
         }
     }
 
-    @Override
-    public void detach(Entry entry) {
+    /// Frees the name of an entry. The entry has no name until [#put] is called for it.
+    void detach(Entry entry) {
         CatalogName catalogName = CatalogName.of(entry);
         Entry resident =
                 !links.containsKey(catalogName) && entry.equals(storedEntry(entry.id())) ? entry : child(catalogName);
-        // A move of several entries may already have given this entry's old name to another entry. Do not free
-        // the name then.
+        // A move of several entries may already have given this entry's old name to another entry.
         if (resident != null && resident.id().equals(entry.id())) {
             links.put(catalogName, Optional.empty());
         }
     }
 
-    @Override
-    public void remove(Entry entry, HistoryRecord.What what) {
+    /// @param what `DELETED` or `RELEASED`, for the history
+    void remove(Entry entry, HistoryRecord.What what) {
         detach(entry);
         noteSuperseded(entry, null);
         noteStep(entry, null, what);
         entries.put(entry.id(), Optional.empty());
     }
 
-    @Override
-    public void drop(Entry version, RelativePath path, HistoryRecord.What what) {
+    /// Adds a version to the history of a path, without adding an entry to the tree.
+    ///
+    /// @param version the version, as an entry with a new id
+    /// @param what `DROPPED` or `UNDONE`
+    void drop(Entry version, RelativePath path, HistoryRecord.What what) {
         if (what == HistoryRecord.What.DROPPED) {
             noteSuperseded(version, null);
         }
@@ -171,13 +172,13 @@ final class Draft implements Tree {
                 base));
     }
 
-    @Override
-    public void finish(EntryId id) {
+    /// Records that the current content of the entry is complete rather than partly written.
+    void finish(EntryId id) {
         finished.add(id);
     }
 
-    @Override
-    public boolean attempt(BooleanSupplier attempt) {
+    /// Runs `attempt`, and rolls its changes back if it returns false.
+    boolean attempt(BooleanSupplier attempt) {
         NavigableMap<EntryId, Optional<Entry>> entriesBefore = new TreeMap<>(entries);
         NavigableMap<CatalogName, Optional<EntryId>> linksBefore = new TreeMap<>(links);
         List<Applied.Superseded> supersededBefore = new ArrayList<>(superseded);
@@ -217,8 +218,7 @@ final class Draft implements Tree {
                 .collect(Collectors.toSet());
     }
 
-    /// Returns the ids of the entries that the commit has created, changed or removed. This includes entries that
-    /// the commit created and then removed again.
+    /// Returns the ids for [Applied#touched].
     NavigableSet<EntryId> touched() {
         NavigableMap<EntryId, Optional<Entry>> touched = new TreeMap<>(entries);
         touched.entrySet().removeIf(each -> {

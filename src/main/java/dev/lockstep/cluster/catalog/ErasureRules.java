@@ -20,27 +20,17 @@ import java.util.stream.Stream;
 
 /// Applies one erasure command by adding its effects to a batch. Only the thread that applies commits may use
 /// this class.
-final class ErasureRules {
-    /// The maximum number of recorded erasures. At this limit, a new erasure replaces the record of the oldest
-    /// erasure.
+record ErasureRules(OrderedStore.Records records, OrderedStore.Batch batch, long logIndex, ErasureProgress before) {
+    /// At this number of recorded erasures, a new one replaces the oldest.
     private static final int ERASURES_MAX = 10_000;
 
     private static final int PATH_DIGESTS_MAX = 1_000;
 
-    /// The maximum number of stored confirmations, in which members report that they have finished an erasure.
-    /// The limit is far above the size of any cluster. If a confirmation is discarded, the member sends it again.
+    /// This limit is far above the size of any cluster. A member sends a discarded confirmation again.
     private static final int CONFIRMED_MAX = 256;
 
-    private final OrderedStore.Records records;
-    private final OrderedStore.Batch batch;
-    private final long logIndex;
-    private final ErasureProgress before;
-
     ErasureRules(OrderedStore.Records records, OrderedStore.Batch batch, long logIndex) {
-        this.records = records;
-        this.batch = batch;
-        this.logIndex = logIndex;
-        this.before = ErasureProgress.of(records);
+        this(records, batch, logIndex, ErasureProgress.of(records));
     }
 
     void order(HistoryCommand.OrderErasure order) {

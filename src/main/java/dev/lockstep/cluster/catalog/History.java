@@ -74,9 +74,7 @@ final class History {
     }
 
     private void erase(EntryId id, long untilIndex, Consumer<HistoryRecord> erased) {
-        List<HistoryRecord> all = new ArrayList<>();
-        new HistoryReader(records).addSuperseded(id, all);
-        for (HistoryRecord record : all) {
+        for (HistoryRecord record : new HistoryReader(records).oldVersions(id)) {
             Bytes key = Keys.history(id, record.revision());
             if (record.superseded().orElseThrow().by().logIndex() <= untilIndex) {
                 forget(key, required(records.get(key)));
@@ -85,9 +83,8 @@ final class History {
                 records.put(key, HistoryCodec.withoutPath(required(records.get(key))));
             }
             if (record.what() == HistoryRecord.What.RELEASED) {
-                // The file left the catalog because of an ignore rule, and this key records that fact.
-                // Without the key, a lagging node would assume a deletion, and would delete the file from its
-                // folder.
+                // Without this key, a lagging node would take the removal of the ignored file for a deletion,
+                // and would delete the file from its folder.
                 records.put(Keys.released(id), Bytes.EMPTY);
             }
         }
@@ -127,8 +124,7 @@ final class History {
             forgetOne(step.entry(), held.isUnfinished());
         }
         if (provenance.isDatabase()) {
-            List<HistoryRecord> old = new ArrayList<>();
-            new HistoryReader(records).addSuperseded(step.entry(), old);
+            List<HistoryRecord> old = new HistoryReader(records).oldVersions(step.entry());
             for (HistoryRecord image : ImageThinning.surplus(old, step.by().clockMillis())) {
                 Bytes key = Keys.history(image.entry(), image.revision());
                 forget(key, required(records.get(key)));
@@ -236,7 +232,7 @@ final class History {
         return keys;
     }
 
-    private static Bytes recordKey(Bytes superseded) {
+    static Bytes recordKey(Bytes superseded) {
         return Keys.history(Keys.historyEntry(superseded), Keys.historyRevision(superseded));
     }
 
@@ -291,7 +287,7 @@ final class History {
         return stored == null ? null : HistoryCodec.latest(stored);
     }
 
-    private static Bytes required(@Nullable Bytes stored) {
+    static Bytes required(@Nullable Bytes stored) {
         if (stored == null) {
             throw new IllegalStateException("the catalog is damaged: a history record is missing");
         }

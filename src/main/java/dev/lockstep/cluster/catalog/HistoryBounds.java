@@ -68,7 +68,7 @@ final class HistoryBounds {
 
     /// Starts a new time period. The catalog records the largest size of the folder in each period. A duplicate
     /// command is ignored, and so is an outdated command from a former leader.
-    void beginPeriod(HistoryCommand.BeginPeriod command, StoreView view, OrderedStore.Batch batch) {
+    void beginPeriod(HistoryCommand.BeginPeriod command, Catalog.View view, OrderedStore.Batch batch) {
         if (command.number() != peaks.period() + 1) {
             return;
         }

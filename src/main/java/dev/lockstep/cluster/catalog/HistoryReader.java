@@ -27,14 +27,14 @@ record HistoryReader(OrderedStore.Records records) {
         List<HistoryRecord> lines = new ArrayList<>();
         if (live != null) {
             current(live).ifPresent(lines::add);
-            addSuperseded(live.id(), lines);
+            lines.addAll(oldVersions(live.id()));
         }
         for (EntryId id : listed(Keys.DELETED, path).reversed()) {
             if (lines.size() < limit) {
-                addSuperseded(id, lines);
+                lines.addAll(oldVersions(id));
             }
         }
-        listed(Keys.LOSER, path).forEach(id -> addSuperseded(id, lines));
+        listed(Keys.LOSER, path).forEach(id -> lines.addAll(oldVersions(id)));
         lines.sort(NEWEST_FIRST);
         return lines.subList(0, Math.min(limit, lines.size()));
     }
@@ -66,9 +66,7 @@ record HistoryReader(OrderedStore.Records records) {
     }
 
     Optional<HistoryRecord> end(EntryId id) {
-        List<HistoryRecord> lines = new ArrayList<>();
-        addSuperseded(id, lines);
-        return lines.stream().filter(line -> line.what().isEnd()).findFirst();
+        return oldVersions(id).stream().filter(line -> line.what().isEnd()).findFirst();
     }
 
     /// Returns the ids of the former entries at a path, oldest first. With [Keys#DELETED], these are the entries
@@ -80,11 +78,13 @@ record HistoryReader(OrderedStore.Records records) {
         return listed;
     }
 
-    void addSuperseded(EntryId id, List<HistoryRecord> lines) {
+    List<HistoryRecord> oldVersions(EntryId id) {
+        List<HistoryRecord> lines = new ArrayList<>();
         records.scan(
                 Keys.firstHistory(id),
                 Keys.afterHistory(id),
                 (key, stored) -> lines.add(HistoryCodec.history(key, stored)));
+        return lines;
     }
 
     List<HistoryRecord> superseded(@Nullable HistoryRecord after, int limit) {
@@ -107,13 +107,8 @@ record HistoryReader(OrderedStore.Records records) {
                 (key, _) -> keys.size() < limit && (key.equals(from) || keys.add(key)));
         List<HistoryRecord> lines = new ArrayList<>();
         for (Bytes each : keys) {
-            Bytes key = Keys.history(Keys.historyEntry(each), Keys.historyRevision(each));
-            Bytes stored = records.get(key);
-            if (stored == null) {
-                throw new IllegalStateException(
-                        "the catalog is damaged: its index of old revisions refers to a missing record");
-            }
-            lines.add(HistoryCodec.history(key, stored));
+            Bytes key = History.recordKey(each);
+            lines.add(HistoryCodec.history(key, History.required(records.get(key))));
         }
         return lines;
     }
@@ -133,9 +128,7 @@ record HistoryReader(OrderedStore.Records records) {
     }
 
     List<HistoryRecord> lastDeleted(RelativePath path) {
-        List<HistoryRecord> lines = new ArrayList<>();
-        addSuperseded(listed(Keys.DELETED, path).getLast(), lines);
-        return lines;
+        return oldVersions(listed(Keys.DELETED, path).getLast());
     }
 
     boolean isLastDeleted(HistoryRecord end) {

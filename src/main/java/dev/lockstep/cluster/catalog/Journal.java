@@ -20,14 +20,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Stores a [JournalLine] for each entry that a commit has changed, and removes the oldest journal records. Only
 /// the thread that applies commits may use this class.
 final class Journal {
-    /// The minimum number of journal records that are removed together. Removals are batched because each needs a
-    /// database scan.
+    /// Journal records are removed in batches of at least this size, because each removal needs a scan.
     private static final int REMOVED_MIN = 256;
 
     /// The key at which the search for the oldest journal records starts. A search from the first key would be
@@ -184,8 +184,7 @@ final class Journal {
         return first.size();
     }
 
-    /// Erases the given journal records, skipping any that were already removed. Returns the new range of the
-    /// journal.
+    /// Erases the given journal records, skipping any that were already removed.
     Extent erase(SortedSet<Revision> lines, OrderedStore.Records stored, OrderedStore.Batch batch, Extent before) {
         long left = before.lines();
         for (Revision line : lines) {
@@ -228,9 +227,7 @@ final class Journal {
                 .build());
     }
 
-    /// Returns the journal records of the commits after a log index, in log order.
-    ///
-    /// @param limit the number of records to return. The result can be longer, because a commit is never split
+    /// See [Catalog.View#journal].
     static List<JournalLine> read(OrderedStore.Records records, long after, int limit) {
         List<JournalLine> lines = new ArrayList<>();
         long[] weight = {0};
@@ -250,9 +247,8 @@ final class Journal {
     /// Calls the action for every journal record that moves or removes an entry. The action receives the entry as
     /// it was before the commit, and the log index of the commit.
     static void forEachDeparture(OrderedStore.Records records, ObjLongConsumer<Entry> action) {
-        records.forEach(Keys.first(Keys.JOURNAL), Keys.after(Keys.JOURNAL), (key, stored) -> {
-            Wire.JournalLine line =
-                    RecordCodec.stored("journal record", Wire.JournalLine.parser(), stored, same -> same);
+        records.forEach(Keys.JOURNAL, (key, stored) -> {
+            Wire.JournalLine line = decode(stored, same -> same);
             if (!JournalLine.What.valueOf(line.getWhat().name()).isLoser()
                     && (line.getAfter().isEmpty() || !line.getFrom().isEmpty())) {
                 action.accept(RecordCodec.entry(Messages.copy(line.getBefore())), Keys.journalIndex(key));
@@ -261,9 +257,7 @@ final class Journal {
     }
 
     static JournalLine line(long logIndex, Bytes stored) {
-        return RecordCodec.stored(
-                "journal record",
-                Wire.JournalLine.parser(),
+        return decode(
                 stored,
                 line -> new JournalLine(
                         logIndex,
@@ -276,11 +270,13 @@ final class Journal {
                         present(line.getAfter()).map(RecordCodec::entry)));
     }
 
-    /// Returns the encoded entry as it was before the change that a journal record describes, or empty if the
-    /// change created the entry.
+    /// Returns the encoded entry as it was before a journal record's change, or empty if the change created it.
     static Optional<Bytes> before(Bytes stored) {
-        return RecordCodec.stored(
-                "journal record", Wire.JournalLine.parser(), stored, line -> present(line.getBefore()));
+        return decode(stored, line -> present(line.getBefore()));
+    }
+
+    private static <T> T decode(Bytes stored, Function<Wire.JournalLine, T> reader) {
+        return RecordCodec.stored("journal record", Wire.JournalLine.parser(), stored, reader);
     }
 
     private static Optional<Bytes> present(ByteString field) {

@@ -75,7 +75,7 @@ public record LockTable(OrderedStore.Records records) {
 
     private Map<Bytes, Bytes> scan(byte kind) {
         Map<Bytes, Bytes> found = new LinkedHashMap<>();
-        records.forEach(Keys.first(kind), Keys.after(kind), found::put);
+        records.forEach(kind, found::put);
         return found;
     }
 

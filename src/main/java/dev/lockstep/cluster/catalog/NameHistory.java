@@ -25,14 +25,12 @@ import java.util.TreeMap;
 public final class NameHistory {
     public static final int RECORDS_MAX = 1_000;
 
-    /// The maximum number of renames through which the history of a document is followed. Each rename requires
-    /// another pass over the whole journal.
+    /// A document is followed through at most this many renames, because each needs a pass over the journal.
     private static final int RENAMES_MAX = 8;
-    /// Two file operations, such as a rename and a deletion, count as one save if they are at most this far
-    /// apart.
+    /// Two operations, such as a rename and a deletion, count as one save if they are at most this far apart.
     private static final long SAVE_MILLIS = 60_000;
 
-    private final StoreView view;
+    private final Catalog.View view;
     private final HistoryReader reader;
 
     private final NavigableMap<Revision, HistoryRecord> found = new TreeMap<>();
@@ -43,7 +41,7 @@ public final class NameHistory {
     /// An entry that had a given name until the commit at log index `until`.
     private record Tenure(EntryId entry, long until) {}
 
-    NameHistory(StoreView view, RelativePath path) {
+    NameHistory(Catalog.View view, RelativePath path) {
         this.view = view;
         this.reader = new HistoryReader(view.records());
 
@@ -167,8 +165,7 @@ public final class NameHistory {
     }
 
     private List<HistoryRecord> all(EntryId id) {
-        List<HistoryRecord> lines = new ArrayList<>();
-        reader.addSuperseded(id, lines);
+        List<HistoryRecord> lines = reader.oldVersions(id);
         Optional.ofNullable(view.entry(id)).flatMap(reader::current).ifPresent(lines::add);
         return lines;
     }
@@ -198,8 +195,7 @@ public final class NameHistory {
         return tenures;
     }
 
-    /// Searches the journal for entries that were moved or removed while they had one of the given names. The
-    /// search covers all directories.
+    /// Searches the journal for entries in any directory that were moved or removed under one of these names.
     private Map<CatalogName, List<Tenure>> ended(List<Name> names) {
         Map<CatalogName, List<Tenure>> ended = new HashMap<>();
         Journal.forEachDeparture(view.records(), (before, logIndex) -> {

@@ -18,7 +18,6 @@ import dev.lockstep.cluster.catalog.records.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// The part of [Rules] that deals with names. It resolves the paths in a change against the current tree, and
 /// chooses a conflict name when a name is already in use.
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param node the node that proposed the change
 /// @param now the revision that the change creates
-record NameRules(Tree tree, NodeId node, Revision now) {
+record NameRules(Draft tree, NodeId node, Revision now) {
     private static final Attributes NEW_DIRECTORY = new Attributes(0755, 0);
     private static final int SYMLINK_MODE = 0777;
 
@@ -165,18 +164,10 @@ record NameRules(Tree tree, NodeId node, Revision now) {
             Content content,
             Attributes attributes,
             HistoryRecord.What what) {
-        tree.drop(
-                new Entry(
-                        tree.newId(),
-                        catalogName.parent(),
-                        catalogName.name(),
-                        content,
-                        fitting(content, attributes),
-                        now,
-                        now,
-                        false),
-                path,
-                what);
+        Attributes fitting = fitting(content, attributes);
+        Entry version =
+                new Entry(tree.newId(), catalogName.parent(), catalogName.name(), content, fitting, now, now, false);
+        tree.drop(version, path, what);
     }
 
     RelativePath path(CatalogName catalogName) {
@@ -192,8 +183,7 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         putBeside(resident, CatalogName.of(resident));
     }
 
-    /// Moves an entry to a conflict name that is derived from `catalogName`, and flags the entry as a conflict
-    /// copy.
+    /// Moves an entry to a conflict name that is derived from `catalogName`, and flags it as a conflict copy.
     void putBeside(Entry entry, CatalogName catalogName) {
         put(entry, freeBeside(catalogName, entry), true);
     }
@@ -221,8 +211,7 @@ record NameRules(Tree tree, NodeId node, Revision now) {
         ConflictName names = new ConflictName(catalogName.name(), node, fingerprint);
         for (long attempt = 1; ; attempt++) {
             CatalogName beside = new CatalogName(catalogName.parent(), names.name(attempt));
-            @Nullable Entry resident = tree.child(beside);
-            if (resident == null) {
+            if (tree.child(beside) == null) {
                 return beside;
             }
         }

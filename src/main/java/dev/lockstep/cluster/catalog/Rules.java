@@ -49,7 +49,7 @@ import java.util.function.Supplier;
 ///   moved onto a file or symlink, the file or symlink gets the conflict name.
 ///
 /// `Conflicts` lists and resolves conflict copies, and `EqualCopies` deletes the redundant ones.
-final class Rules {
+record Rules(Draft tree, NameRules names, Revision now) {
     // Do not reword these reasons. The catalog stores them, so every release must produce the same text.
     private static final Outcome DELETED = new Outcome.Overruled("deleted");
     private static final Outcome MOVED = new Outcome.Overruled("moved");
@@ -59,22 +59,12 @@ final class Rules {
     private static final Outcome NOT_AS_EXPECTED = new Outcome.Overruled("changed meanwhile");
     private static final Outcome CYCLE = new Outcome.Overruled("would lie within itself");
 
-    private final Tree tree;
-    private final NameRules names;
-    private final Revision now;
-
-    private Rules(NameRules names) {
-        tree = names.tree();
-        now = names.now();
-        this.names = names;
-    }
-
     /// Applies one change to the tree and returns its outcome.
     ///
     /// @param node the node that proposed the change
     /// @param now the log index of the commit, and the position of the change in its proposal
-    static Outcome decide(Tree tree, NodeId node, Revision now, Change change) {
-        return new Rules(new NameRules(tree, node, now)).decide(change);
+    static Outcome decide(Draft tree, NodeId node, Revision now, Change change) {
+        return new Rules(tree, new NameRules(tree, node, now), now).decide(change);
     }
 
     private Outcome decide(Change change) {
@@ -203,15 +193,7 @@ final class Rules {
         if (!entry.revision().equals(put.base())) {
             return lose(put, entry);
         }
-        tree.put(new Entry(
-                entry.id(),
-                entry.parent(),
-                entry.name(),
-                put.content(),
-                NameRules.fitting(put.content(), put.attributes()),
-                now,
-                now,
-                entry.isConflictCopy()));
+        tree.put(entry.holding(put.content(), NameRules.fitting(put.content(), put.attributes()), now, now));
         return new Outcome.Accepted(entry.id(), now);
     }
 
@@ -230,19 +212,17 @@ final class Rules {
     private Outcome create(Change.Put put, EntryPath entryPath) {
         CatalogName catalogName = names.reach(entryPath);
         Entry resident = tree.child(catalogName);
-        if (resident == null) {
-            Entry made = names.create(catalogName, put.content(), put.attributes());
-            return new Outcome.Accepted(made.id(), now);
-        }
-        if (resident.content().equals(put.content())) {
-            return merge(resident, put.attributes());
-        }
-        if (put.content().isDirectory()) {
+        if (resident != null) {
+            if (resident.content().equals(put.content())) {
+                return merge(resident, put.attributes());
+            }
+            if (!put.content().isDirectory()) {
+                return lose(put, resident);
+            }
             names.stepAside(resident);
-            Entry made = names.create(catalogName, put.content(), put.attributes());
-            return new Outcome.Accepted(made.id(), now);
         }
-        return lose(put, resident);
+        Entry made = names.create(catalogName, put.content(), put.attributes());
+        return new Outcome.Accepted(made.id(), now);
     }
 
     /// Preserves the content of a file or symlink that has lost a conflict. The winning entry is not changed.
@@ -367,15 +347,7 @@ final class Rules {
     private Outcome merge(Entry entry, Attributes attributes) {
         Attributes fitting = NameRules.fitting(entry.content(), attributes);
         if (!fitting.equals(entry.attributes())) {
-            tree.put(new Entry(
-                    entry.id(),
-                    entry.parent(),
-                    entry.name(),
-                    entry.content(),
-                    fitting,
-                    entry.revision(),
-                    now,
-                    entry.isConflictCopy()));
+            tree.put(entry.holding(entry.content(), fitting, entry.revision(), now));
         }
         return new Outcome.Accepted(entry.id(), entry.revision());
     }
@@ -446,8 +418,7 @@ final class Rules {
         }
     }
 
-    /// Gives a moved entry an unused name. If the entry had the same name and directory before the move, nothing
-    /// changes.
+    /// Gives a moved entry an unused name. Nothing changes if the entry had that name and directory before.
     private void settle(Entry entry, CatalogName catalogName) {
         if (catalogName.equals(CatalogName.of(entry))) {
             tree.put(entry);

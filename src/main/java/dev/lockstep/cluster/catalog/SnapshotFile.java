@@ -2,7 +2,6 @@ package dev.lockstep.cluster.catalog;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
-import dev.lockstep.base.model.Entry;
 import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.records.RecordCodec;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
@@ -131,8 +130,7 @@ record SnapshotFile(Path file, Summary summary) {
             if (key.equals(Keys.SUMMARY)) {
                 claimed = Summary.decode(value);
             } else if (key.at(0) == Keys.ENTRY) {
-                Entry entry = RecordCodec.entry(value);
-                tally.enters(entry);
+                tally.enters(RecordCodec.entry(value));
             } else if (key.at(0) == Keys.HISTORY) {
                 history++;
             } else if (key.at(0) == Keys.JOURNAL) {

@@ -14,8 +14,6 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 ///
 /// @param appliedIndex the last applied log index, or 0 if nothing was applied
 /// @param nextId the id that the next new entry will get
-/// @param entries the number of entries
-/// @param conflictCopies the number of conflict copies
 /// @param digest the [TreeDigest] of all entries
 /// @param history the number of history records, not counting those of current file versions
 /// @param fileBytes the total size of all files
@@ -29,7 +27,8 @@ record Summary(
         long history,
         long fileBytes,
         Journal.Extent journal) {
-    static final Summary BLANK = new Summary(0, new EntryId(1), 0, 0, TreeDigest.empty(), 0, 0, Journal.Extent.NONE);
+    static final Summary BLANK =
+            new Summary(0, new EntryId(1), 0, 0, new TreeDigest().toDigest(), 0, 0, Journal.Extent.NONE);
 
     Summary at(long logIndex) {
         return new Summary(logIndex, nextId, entries, conflictCopies, digest, history, fileBytes, journal);

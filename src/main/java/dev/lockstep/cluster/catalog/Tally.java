@@ -1,6 +1,5 @@
 package dev.lockstep.cluster.catalog;
 
-import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.cluster.catalog.records.Keys;
@@ -25,28 +24,23 @@ final class Tally {
         digest.add(entry);
         entries++;
         conflictCopies += entry.isConflictCopy() ? 1 : 0;
-        fileBytes += bytes(entry);
+        fileBytes += entry.content().fileBytes();
     }
 
     void leaves(Entry entry) {
         digest.remove(entry);
         entries--;
         conflictCopies -= entry.isConflictCopy() ? 1 : 0;
-        fileBytes -= bytes(entry);
+        fileBytes -= entry.content().fileBytes();
     }
 
     /// Computes the total size of all files by reading every entry of the catalog.
     static long fileBytes(OrderedStore.Records records) {
         long[] sum = {0};
         records.forEach(
-                Keys.first(Keys.ENTRY),
-                Keys.after(Keys.ENTRY),
-                (_, value) -> sum[0] += bytes(RecordCodec.entry(value)));
+                Keys.ENTRY,
+                (_, value) -> sum[0] += RecordCodec.entry(value).content().fileBytes());
         return sum[0];
-    }
-
-    private static long bytes(Entry entry) {
-        return entry.content() instanceof Content.File file ? file.sizeBytes() : 0;
     }
 
     /// @param history the number of history records, not counting those of current file versions

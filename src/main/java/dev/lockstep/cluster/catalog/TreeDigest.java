@@ -104,8 +104,4 @@ public final class TreeDigest {
     public String toString() {
         return toDigest().toString();
     }
-
-    static Digest empty() {
-        return new TreeDigest().toDigest();
-    }
 }

@@ -1,5 +1,7 @@
 package dev.lockstep.cluster.consensus;
 
+import dev.lockstep.base.failure.CodedException;
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Limits;
@@ -13,9 +15,7 @@ import java.util.concurrent.CompletableFuture;
 /// Direct remote calls between nodes, which bypass the Raft log. Examples are the calls to found a cluster and to
 /// fetch file contents. The calls use the same port as Raft.
 public interface PeerCalls extends AutoCloseable {
-    /// A call is refused if the caller's key belongs to no member. The error message then ends with this text.
-    /// Other nodes, including older versions, match this text.
-    String NO_MEMBER = "is that of no member";
+
     /// The name of the call that members exchange periodically. See `LinkSurvey`.
     String GREETING = "line.greeting";
 
@@ -31,8 +31,7 @@ public interface PeerCalls extends AutoCloseable {
         /// A placeholder for a key that is not known yet. No real key has this digest.
         public static final StoreId ANYBODY = new StoreId("0".repeat(32));
 
-        /// Returns a target that accepts any node at the address, with any key. The answers of that node are
-        /// not authenticated.
+        /// Returns a target that accepts any node and key at the address, so its answers are not authenticated.
         public static Target anybodyAt(Address address) {
             return new Target(Optional.of(ANYBODY), address);
         }
@@ -83,18 +82,21 @@ public interface PeerCalls extends AutoCloseable {
         }
     }
 
-    /// Thrown when the caller is not permitted to make a call. The node that refuses the call also logs a
-    /// warning.
-    final class Refused extends IOException {
+    /// Thrown when the caller is not permitted to make a call. The refusing node also logs a warning.
+    final class Refused extends CodedException {
         public Refused(String reason) {
-            super(reason);
+            this(ErrorCode.REFUSED, reason);
+        }
+
+        public Refused(ErrorCode code, String reason) {
+            super(code, reason);
         }
     }
 
     /// Answers calls, each on its own virtual thread.
     @FunctionalInterface
     interface Service {
-        /// @throws IOException if the call fails; the caller receives the message as the reason
-        Bytes serve(Caller caller, String method, Bytes request) throws IOException;
+        /// @throws IOException if the call fails; the caller receives a [CodedException] with the message
+        Bytes serve(Caller caller, String method, Bytes request) throws IOException, InterruptedException;
     }
 }

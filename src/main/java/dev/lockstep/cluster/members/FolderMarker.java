@@ -114,13 +114,9 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
                         Optional.ofNullable(found.group(4)).map(String::strip).map(Path::of));
             }
         } catch (IllegalArgumentException malformed) {
-            throw damaged(folder);
+            // A malformed field is reported by the exception below.
         }
-        throw damaged(folder);
-    }
-
-    private static IOException damaged(Path folder) {
-        return new IOException("the marker of the folder " + folder + " is damaged. If this is the correct folder,"
+        throw new IOException("the marker of the folder " + folder + " is damaged. If this is the correct folder,"
                 + " remove the marker and restart the node, which then prints the next step. To remove the marker,"
                 + " run: " + removal(folder));
     }
@@ -172,8 +168,7 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         return isDirectory ? FolderRoot.HIDDEN.child(Name.of(FILE)) : FolderRoot.HIDDEN;
     }
 
-    /// Writes the marker as a file. The file is written under a temporary name and then renamed, so that the
-    /// marker appears atomically.
+    /// The file is written under a temporary name and then renamed, so that it appears atomically.
     private void writeFile(FolderRoot folder, FolderRoot state) throws IOException {
         RelativePath file = file(folder);
         FolderRoot from = file.depth() == 1 ? state : folder;

@@ -41,12 +41,14 @@ public final class Formats {
         reported(self.store(), CommandCodec.FORMAT);
     }
 
-    /// Records the format that a member has reported.
-    ///
     /// @param format the newest format that the member can read, or 0 if its version is too old to report a
     ///     format
     public void reported(StoreId member, int format) {
         reported.put(member, Math.max(1, format));
+    }
+
+    public boolean hasReported(Member member) {
+        return reported.containsKey(member.store());
     }
 
     /// Asks members which command format they can read, so that the caller does not have to wait for their next
@@ -100,12 +102,12 @@ public final class Formats {
     public Bytes encode(Proposal proposal) {
         int format = readByAll(inLog());
         Proposal readable = format >= CommandCodec.DISCARDING_MOVES ? proposal : proposal.withoutMoveBases();
+        readable = format >= CommandCodec.DATABASES ? readable : readable.withoutRewind();
         return CommandCodec.encode(
                 new Command.Propose(format >= CommandCodec.MARKS ? readable : readable.withoutMarks()));
     }
 
-    /// Returns the maximum number of changes in one proposal. The limit depends on the newest command format that
-    /// all members can read.
+    /// Returns the maximum number of changes in one proposal that all members can read.
     public int changesMax() {
         return CommandCodec.changesMax(readByAll(inLog()));
     }
@@ -142,11 +144,9 @@ public final class Formats {
     /// @param unknown the format to assume for members that have not reported
     private int readByAll(int unknown) {
         MemberList now = members.get();
-        // A reader may be offline for weeks. A reader of unknown version must therefore not prevent the use of a
-        // newer format.
+        // A reader may be offline for weeks, so its unknown version must not hold back a newer format.
         return now.all().stream()
-                .filter(member ->
-                        reported.containsKey(member.store()) || !now.readers().contains(member))
+                .filter(member -> hasReported(member) || !now.readers().contains(member))
                 .mapToInt(member -> reported.getOrDefault(member.store(), unknown))
                 .min()
                 .orElse(1);

@@ -1,11 +1,13 @@
 package dev.lockstep.cluster.members;
 
+import dev.lockstep.base.failure.CodedException;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.consensus.PeerCalls.Caller;
+import dev.lockstep.cluster.members.PeerHello.Membership;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +51,7 @@ public final class FoundingAnswers implements PeerCalls.Service {
                 own.take(FoundingRecord.decode(request.toUtf8()), given);
                 yield Bytes.EMPTY;
             }
-            default -> throw new IOException("no such call: " + method);
+            default -> throw CodedException.unknownCall(method);
         };
     }
 
@@ -66,18 +68,20 @@ public final class FoundingAnswers implements PeerCalls.Service {
         MemberView view = cluster;
         Optional<Identity> mine = own.identity();
         if (mine.isEmpty()) {
-            boolean isBlank = own.marker().isEmpty();
-            return introduction(
-                    isBlank ? PeerHello.Membership.BLANK : PeerHello.Membership.MARKED,
-                    Optional.empty(),
-                    List.of(),
-                    0,
-                    false);
+            Membership membership = own.marker().isEmpty() ? Membership.BLANK : Membership.MARKED;
+            return new PeerHello(own.id(), given.toString(), membership, Optional.empty(), List.of(), 0, false);
         }
         Optional<UUID> id = Optional.of(mine.get().cluster());
         List<Member> current = view == null ? List.of() : view.list();
         if (view == null || current.isEmpty()) {
-            return introduction(PeerHello.Membership.STARTING, id, mine.get().members(), 0, false);
+            return new PeerHello(
+                    own.id(),
+                    given.toString(),
+                    Membership.STARTING,
+                    id,
+                    mine.get().members(),
+                    0,
+                    false);
         }
         NodeId asking = new NodeId(words[0]);
         StoreId store = new StoreId(words[1]);
@@ -85,15 +89,6 @@ public final class FoundingAnswers implements PeerCalls.Service {
         boolean isMember = current.stream().anyMatch(member -> member.node().equals(asking));
         boolean isReplaced = lost.contains(store);
         int lostBefore = isReplaced || isMember ? 0 : lost.size();
-        return introduction(PeerHello.Membership.RUNNING, id, current, lostBefore, isReplaced);
-    }
-
-    private PeerHello introduction(
-            PeerHello.Membership membership,
-            Optional<UUID> id,
-            List<Member> members,
-            int lostStores,
-            boolean isReplaced) {
-        return new PeerHello(own.id(), given.toString(), membership, id, members, lostStores, isReplaced);
+        return new PeerHello(own.id(), given.toString(), Membership.RUNNING, id, current, lostBefore, isReplaced);
     }
 }

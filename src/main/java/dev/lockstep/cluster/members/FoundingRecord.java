@@ -33,11 +33,7 @@ public record FoundingRecord(UUID cluster, long attempt, List<Member> members) {
 
     public static FoundingRecord decode(String text) throws IOException {
         try {
-            long attempt = text.lines()
-                    .filter(line -> line.startsWith(ATTEMPT))
-                    .mapToLong(line -> Long.parseLong(line.substring(ATTEMPT.length())))
-                    .findFirst()
-                    .orElse(1);
+            long attempt = Long.parseLong(Identity.value(text, ATTEMPT).orElse("1"));
             return new FoundingRecord(Identity.cluster(text), attempt, Identity.members(text));
         } catch (IllegalArgumentException malformed) {
             throw new IOException("malformed founding record: " + malformed.getMessage(), malformed);
@@ -54,8 +50,7 @@ public record FoundingRecord(UUID cluster, long attempt, List<Member> members) {
         return new Peers(addresses);
     }
 
-    /// Returns whether this founding record replaces `other`. This is the case if the same node created both
-    /// records, and `other` is the older record.
+    /// Returns whether the same node created both records, and `other` is the older one.
     boolean isNewerThan(FoundingRecord other) {
         return members.getFirst().store().equals(other.members.getFirst().store()) && attempt > other.attempt;
     }

@@ -55,16 +55,18 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
         return "member " + member.node() + " " + member.store() + " " + member.address() + "\n";
     }
 
-    static UUID cluster(String record) throws IOException {
-        for (String line : record.lines().toList()) {
-            if (line.startsWith("cluster ")) {
-                return uuid(line.substring("cluster ".length()));
-            }
-        }
-        throw new IOException("the identity file or founding record does not contain a cluster id");
+    /// Returns the rest of the first line that begins with `key`.
+    static Optional<String> value(String record, String key) {
+        return record.lines()
+                .filter(line -> line.startsWith(key))
+                .findFirst()
+                .map(line -> line.substring(key.length()));
     }
 
-    private static UUID uuid(String text) throws IOException {
+    static UUID cluster(String record) throws IOException {
+        String text = value(record, "cluster ")
+                .orElseThrow(
+                        () -> new IOException("the identity file or founding record does not contain a cluster id"));
         try {
             return UUID.fromString(text);
         } catch (IllegalArgumentException malformed) {
@@ -114,8 +116,7 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
         }
     }
 
-    /// Returns whether a current or former member of this cluster created the invitation, as far as this node
-    /// knows.
+    /// Returns whether a current or former member, as far as this node knows, created the invitation.
     public boolean isInvitedBy(Invitation invitation, Path state) throws IOException {
         return MemberList.has(members, invitation.member())
                 || MemberAddresses.open(new DurableFiles(), state)
@@ -131,22 +132,11 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
             return Optional.empty();
         }
         String record = text.get();
-        String selfLine = record.lines()
-                .filter(line -> line.startsWith("self "))
-                .findFirst()
-                .orElse("");
-        List<Member> self = members("member" + selfLine.substring(Math.min(4, selfLine.length())));
+        List<Member> self = members("member " + value(record, "self ").orElse(""));
         if (self.size() != 1) {
             throw new IOException("the file " + state.resolve(FILE) + " does not contain the identity of this node");
         }
-        return Optional.of(new Identity(cluster(record), self.getFirst(), members(record), replacements(record)));
-    }
-
-    private static int replacements(String record) {
-        return record.lines()
-                .filter(line -> line.startsWith(REPLACEMENTS))
-                .mapToInt(line -> Integer.parseInt(line, REPLACEMENTS.length(), line.length(), 10))
-                .findFirst()
-                .orElse(0);
+        int replacements = Integer.parseInt(value(record, REPLACEMENTS).orElse("0"));
+        return Optional.of(new Identity(cluster(record), self.getFirst(), members(record), replacements));
     }
 }

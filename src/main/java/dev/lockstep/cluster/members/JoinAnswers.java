@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.members;
 
+import dev.lockstep.base.failure.CodedException;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Build;
 import dev.lockstep.base.model.Bytes;
@@ -68,24 +69,17 @@ public record JoinAnswers(
     private static final Duration HERE_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
-    public Bytes serve(Caller caller, String method, Bytes request) throws IOException {
-        try {
-            return switch (method) {
-                case PLAN -> Messages.encode(plan(Messages.decode(Wire.PlanRequest.parser(), request)));
-                case ADMIT -> Messages.encode(admit(caller, Messages.decode(Wire.AdmitRequest.parser(), request)));
-                case ENTER -> change(caller, request, Standing.LEARNER);
-                case VOTE -> change(caller, request, Standing.VOTER);
-                case WITNESS -> change(caller, request, Standing.WITNESS);
-                case READ -> change(caller, request, Standing.READER);
-                case REMOVED -> Bytes.utf8(Boolean.toString(isRemoved(caller, request)));
-                default -> throw new IOException("no such call: " + method);
-            };
-        } catch (IllegalArgumentException malformed) {
-            throw new IOException(malformed.getMessage(), malformed);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new IOException("the node is stopping", interrupted);
-        }
+    public Bytes serve(Caller caller, String method, Bytes request) throws IOException, InterruptedException {
+        return switch (method) {
+            case PLAN -> Messages.encode(plan(Messages.decode(Wire.PlanRequest.parser(), request)));
+            case ADMIT -> Messages.encode(admit(caller, Messages.decode(Wire.AdmitRequest.parser(), request)));
+            case ENTER -> change(caller, request, Standing.LEARNER);
+            case VOTE -> change(caller, request, Standing.VOTER);
+            case WITNESS -> change(caller, request, Standing.WITNESS);
+            case READ -> change(caller, request, Standing.READER);
+            case REMOVED -> Bytes.utf8(Boolean.toString(isRemoved(caller, request)));
+            default -> throw CodedException.unknownCall(method);
+        };
     }
 
     private Digest requireInvited(Bytes secret) throws IOException {
@@ -270,8 +264,7 @@ public record JoinAnswers(
         }
         if (standing == Standing.WITNESS) {
             requireTwoServers(newcomer.node());
-            // This node takes over leadership, because the other server may run a version that does not support
-            // witnesses.
+            // The other server may run a version that does not support witnesses.
             members.lead();
         }
         boolean writes = standing == Standing.READER && asking.getWrites();

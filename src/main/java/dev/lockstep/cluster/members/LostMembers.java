@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.members;
 
+import dev.lockstep.base.failure.Causes;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.StoreId;
@@ -91,8 +92,7 @@ public final class LostMembers {
                 .collect(Collectors.toSet());
     }
 
-    /// Records the lost members in the log, on a background thread. Then deletes the file that lists the lost
-    /// members.
+    /// Records the lost members in the log on a background thread, and then deletes the file that lists them.
     void enter(Members cluster) {
         if (members.isEmpty()) {
             return;
@@ -108,7 +108,7 @@ public final class LostMembers {
                 Files.deleteIfExists(state.resolve(FILE));
             } catch (IOException notNow) {
                 log.atWarn()
-                        .addKeyValue("cause", notNow.toString())
+                        .addKeyValue("cause", Causes.message(notNow))
                         .log("lost members could not be recorded in the log; will retry at the next start");
             } catch (InterruptedException stopping) {
                 Thread.currentThread().interrupt();

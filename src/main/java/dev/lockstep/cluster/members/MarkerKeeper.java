@@ -57,9 +57,7 @@ public final class MarkerKeeper {
         }
         if (!marker.isOn(folder)) {
             marker.write(folder, state);
-            log.atWarn()
-                    .addKeyValue("folder", folder.location())
-                    .log("the folder's marker was missing or replaced, and has been restored");
+            log.atWarn().log("the folder's marker was missing or replaced, and has been restored");
         }
     }
 

@@ -1,5 +1,9 @@
 package dev.lockstep.cluster.members;
 
+import dev.lockstep.base.failure.Causes;
+import dev.lockstep.base.failure.CodedException;
+import dev.lockstep.base.failure.ErrorCode;
+import dev.lockstep.base.failure.OlderTexts;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.LostStore;
@@ -43,12 +47,9 @@ public final class MemberAddresses {
     public static final String EXCHANGE = "cluster.addresses";
     private static final String FILE = "addresses";
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
-    /// The timeout for probing a member's old address. The probe runs during an incoming call, so this timeout is
-    /// shorter than the timeout of that call.
+    /// The probe runs during an incoming call, so its timeout is shorter than that of the call.
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
-    /// The beginning of the error message that a member sends to a cloned node. The message continues with the
-    /// address of the original node.
-    private static final String RUNS_AT = "a node with this key runs at ";
+
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final int REPEAT_ROUNDS = 10;
     /// Each address of a node has a version number, which increases by this amount whenever the node starts. The
@@ -141,18 +142,14 @@ public final class MemberAddresses {
     }
 
     /// Merges the addresses that a member has sent, and returns all addresses that this node knows.
-    public Bytes exchange(PeerCalls.Caller caller, Bytes received, PeerCalls calls) throws IOException {
-        try {
-            Map<StoreId, String> cloned = take(received, calls);
-            Optional<String> original = caller.store().map(cloned::get);
-            if (original.isPresent()) {
-                throw new IOException(RUNS_AT + original.get());
-            }
-            return all();
-        } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
-            throw new IOException("the node is stopping", stopping);
+    public Bytes exchange(PeerCalls.Caller caller, Bytes received, PeerCalls calls)
+            throws IOException, InterruptedException {
+        Map<StoreId, String> cloned = take(received, calls);
+        Optional<String> original = caller.store().map(cloned::get);
+        if (original.isPresent()) {
+            throw new CodedException(ErrorCode.CLONE, OlderTexts.CLONE + original.get(), original.get());
         }
+        return all();
     }
 
     private Bytes all() {
@@ -179,8 +176,7 @@ public final class MemberAddresses {
                 AddressBook.Line line = new AddressBook.Line(Address.parse(one.getAddress()), one.getSince());
                 AddressBook.Line known = book.lines().get(member);
                 Member own = self;
-                // The check for a clone applies only to an address that the member itself has announced. An
-                // administrator's correction is always accepted.
+                // Only an address that the member itself has announced is checked, not an administrator's correction.
                 boolean isMove = known != null
                         && line.since() >= known.since()
                         && line.since() % START == 0
@@ -256,15 +252,17 @@ public final class MemberAddresses {
                     audience.calls());
             return true;
         } catch (IOException unheard) {
-            String reason = String.valueOf(unheard.getMessage());
+            ErrorCode code = ErrorCode.of(unheard);
             // A lagging member may not have this node in its member list yet, so the removal has to be confirmed.
-            if (reason.contains(PeerCalls.NO_MEMBER) && isRemoved(node, member, audience.questions())) {
+            if (code == ErrorCode.NOT_A_MEMBER && isRemoved(node, member, audience.questions())) {
                 throw new RemovedFromCluster(node);
             }
             // If the members disagree about which process is the clone, the process that receives the leader's
             // log entries keeps running.
-            if (reason.contains(RUNS_AT) && !audience.isLed().getAsBoolean()) {
-                throw new LostStore(ofClone(node, reason.substring(reason.indexOf(RUNS_AT) + RUNS_AT.length())));
+            if (code == ErrorCode.CLONE && !audience.isLed().getAsBoolean()) {
+                CodedException clone =
+                        Causes.find(unheard, CodedException.class).orElseThrow();
+                throw new LostStore(ofClone(node, clone.detail()));
             }
             return false;
         }

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The members of a running cluster, and the operations that change the membership. Only one change runs at a
-/// time. Thread-safe.
+/// The members of a running cluster (see [MemberList]), and the operations that change the membership. Only one change
+/// runs at a time. Thread-safe.
 public final class Members implements FoundingAnswers.MemberView {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(35);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -44,7 +44,7 @@ public final class Members implements FoundingAnswers.MemberView {
     private final Consensus consensus;
     private final Catalog catalog;
     private final MemberAddresses addresses;
-    private final PeerCalls calls;
+    private final PeerQuestions questions;
     private final InstantSource clock;
     private final LostMembers lost;
     private final Formats formats;
@@ -65,7 +65,7 @@ public final class Members implements FoundingAnswers.MemberView {
         this.consensus = consensus;
         this.catalog = catalog;
         this.addresses = addresses;
-        this.calls = calls;
+        this.questions = new PeerQuestions(self, calls, this::all, this::all);
         this.clock = clock;
         this.formats = new Formats(self, consensus::members, catalog);
         this.lost = LostMembers.read(state);
@@ -82,18 +82,14 @@ public final class Members implements FoundingAnswers.MemberView {
         return consensus.members().servers();
     }
 
-    /// Returns the witness, which is the voter without a copy of the folder.
     public Optional<NodeId> witness() {
         return consensus.members().witness().map(Member::node);
     }
 
-    /// Returns the members that receive every log entry but do not vote yet.
     public List<Member> learners() {
         return consensus.members().learners();
     }
 
-    /// Returns the readers. A reader is a member that receives the log but does not vote, unless [VoterSlots]
-    /// promotes it.
     public List<Member> readers() {
         return consensus.members().readers();
     }
@@ -130,16 +126,14 @@ public final class Members implements FoundingAnswers.MemberView {
         return formats;
     }
 
-    /// Returns the members that are known to be unable to read the command format `format`. This method queries
-    /// the members and blocks.
+    /// Asks the members, and returns those that are known to be unable to read a format. This method blocks.
     public List<NodeId> unableToRead(int format) throws InterruptedException {
-        formats.ask(new PeerQuestions(self, calls, this::all, this::all));
+        formats.ask(questions);
         return formats.olderThan(format).stream().map(Member::node).toList();
     }
 
-    /// Returns the operations that prepare for taking a voter's machine away.
     public Handover handover(Departure.Survey survey) {
-        return new Handover(this, consensus, catalog, new PeerQuestions(self, calls, this::all, this::all), survey);
+        return new Handover(this, consensus, catalog, questions, survey);
     }
 
     public KeyRenewal renewal() {
@@ -182,8 +176,7 @@ public final class Members implements FoundingAnswers.MemberView {
     /// member's folder is left unchanged. The member can never rejoin with the same state directory.
     ///
     /// @param isForced whether to continue even if the quorum or the last copies of files would be lost
-    /// @return a human-readable description of each risk that was accepted by forcing the removal, such as losing
-    ///     files or the quorum
+    /// @return see [RemovalRun#losses]
     /// @throws IOException if the change cannot be made now; it is safe to retry
     public List<String> remove(NodeId node, boolean isForced, Departure.Survey survey)
             throws IOException, InterruptedException {
@@ -191,7 +184,7 @@ public final class Members implements FoundingAnswers.MemberView {
     }
 
     List<String> remove(RemovalRun.Order order, Departure.Survey survey) throws IOException, InterruptedException {
-        formats.ask(new PeerQuestions(self, calls, this::all, this::all));
+        formats.ask(questions);
         boolean isRecorded = formats.mayPropose(CommandCodec.REMOVALS);
         RemovalRun run = new RemovalRun(
                 new RemovalRun.Context(self.node(), consensus, catalog, survey, isRecorded, System::nanoTime), order);
@@ -205,8 +198,7 @@ public final class Members implements FoundingAnswers.MemberView {
     ///
     /// @param command the command to run on the returning server. It is empty in a cluster without keys, where
     ///     the server's usual start command is enough
-    /// @param losses a human-readable description of each risk that was accepted by forcing the replacement, such
-    ///     as losing files or the quorum
+    /// @param losses see [RemovalRun#losses]
     /// @param advice advice about the options of `command`, to show to the administrator
     public record Replaced(Optional<String> command, List<String> losses, Optional<String> advice) {}
 
@@ -264,8 +256,7 @@ public final class Members implements FoundingAnswers.MemberView {
                         + " again");
     }
 
-    /// Sets the address of a member manually. This is needed if the member cannot announce its new address
-    /// itself.
+    /// Sets the address of a member that cannot announce its new address itself.
     public void moved(NodeId node, Address now) throws IOException {
         addresses.correct(required(node).store(), now);
     }

@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.members;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import java.net.DatagramSocket;
@@ -21,8 +22,7 @@ public final class OwnAddress {
 
     private OwnAddress() {}
 
-    /// Returns the source address of the default route or, if there is no default route, the machine's only
-    /// address.
+    /// Returns the source address of the default route, or else the machine's only address.
     ///
     /// @throws InvalidConfiguration if the machine has no address, or has several addresses to choose from
     public static Address usual() throws InvalidConfiguration {
@@ -68,7 +68,7 @@ public final class OwnAddress {
     private static List<InetAddress> ofThisMachine() {
         try {
             return NetworkInterface.networkInterfaces()
-                    .filter(OwnAddress::isUp)
+                    .filter(network -> Io.orElse(network::isUp, false))
                     .flatMap(NetworkInterface::inetAddresses)
                     .filter(own -> !own.isLoopbackAddress() && !own.isLinkLocalAddress())
                     .toList();
@@ -77,16 +77,7 @@ public final class OwnAddress {
         }
     }
 
-    private static boolean isUp(NetworkInterface network) {
-        try {
-            return network.isUp();
-        } catch (SocketException gone) {
-            return false;
-        }
-    }
-
-    /// Converts an IP address to an [Address]. The name of the network interface is included only if the IP
-    /// address alone would be ambiguous.
+    /// The name of the network interface is included only if the IP address alone would be ambiguous.
     private static Address written(InetAddress address) {
         String host = address.getHostAddress().replaceFirst("(^|:)0(:0)+(:|$)", "::");
         return new Address(address.isLinkLocalAddress() ? host : host.replaceFirst("%.*", ""), PORT);

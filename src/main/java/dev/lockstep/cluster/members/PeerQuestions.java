@@ -19,32 +19,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends requests to the other members. Thread-safe.
-public final class PeerQuestions {
+///
+/// @param audience supplies the members that [#askAll] queries: the servers, the voters, or all members that have
+///     the folder
+public record PeerQuestions(Member self, PeerCalls calls, Supplier<List<Member>> audience, Supplier<List<Member>> all) {
     /// The name of the call that asks a member for its status. Every version supports it.
     public static final String REPORT = "overview.report";
 
     private static final Logger log = LoggerFactory.getLogger(PeerQuestions.class);
-
-    private final Member self;
-    private final PeerCalls calls;
-    private final Supplier<List<Member>> addressees;
-    private final Supplier<List<Member>> all;
-
-    /// @param addressees supplies the members that [#askAll] queries: the servers, the voters, or all members
-    ///     that have the folder
-    public PeerQuestions(Member self, PeerCalls calls, Supplier<List<Member>> addressees, Supplier<List<Member>> all) {
-        this.self = self;
-        this.calls = calls;
-        this.addressees = addressees;
-        this.all = all;
-    }
 
     boolean isSelf(NodeId node) {
         return node.equals(self.node());
     }
 
     public List<NodeId> addressees() {
-        return addressees.get().stream().map(Member::node).toList();
+        return audience.get().stream().map(Member::node).toList();
     }
 
     /// Returns the other members, including the learners.
@@ -109,9 +98,7 @@ public final class PeerQuestions {
         return asked;
     }
 
-    /// Sends a request to all members that `addressees` supplies, and waits for their answers.
-    ///
-    /// @return the answers that arrived before the timeout
+    /// Like [#askAll], but waits, and returns the answers that arrived before the timeout.
     public Map<NodeId, Bytes> answers(String method, Bytes request, Duration timeout) throws InterruptedException {
         Map<NodeId, Bytes> answers = new TreeMap<>();
         for (Map.Entry<NodeId, CompletableFuture<Bytes>> one :

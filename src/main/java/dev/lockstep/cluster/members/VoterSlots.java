@@ -36,8 +36,7 @@ public final class VoterSlots {
 
     /// A node that has a copy of the folder and may change it, as a voter or as a reader.
     public interface Applicant {
-        /// Returns whether the node wants to fill a free slot. That requires that it has finished joining, see
-        /// [Promotion#hasJoined].
+        /// Returns whether the node wants to fill a free slot, which requires [Promotion#hasJoined].
         boolean isEligible();
 
         /// Called repeatedly with the role that the member list gives the node, so that the node can store it.
@@ -50,8 +49,7 @@ public final class VoterSlots {
         this.calls = calls;
     }
 
-    /// Returns whether there are fewer than three voters. A server that is still catching up already counts as a
-    /// voter.
+    /// A server that is still catching up already counts as a voter.
     static boolean isAnyFree(MemberList members) {
         return members.voters().size()
                         + members.learners().size()
@@ -86,14 +84,9 @@ public final class VoterSlots {
         return Optional.of(ROUND);
     }
 
-    public Bytes answer(StoreId caller) throws IOException {
-        try {
-            var _ = Futures.await(give(caller), CHANGE_TIMEOUT);
-            return Bytes.EMPTY;
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new IOException("the node is stopping", interrupted);
-        }
+    public Bytes answer(StoreId caller) throws IOException, InterruptedException {
+        var _ = Futures.await(give(caller), CHANGE_TIMEOUT);
+        return Bytes.EMPTY;
     }
 
     /// Promotes the calling reader if this node is the leader and there are fewer than three voters.

@@ -1,6 +1,7 @@
 package dev.lockstep.disk.content;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
@@ -54,8 +55,6 @@ public final class ContentStore {
     private final CopyLeases leases = new CopyLeases();
     private final StagedContents staged;
 
-    /// Creates a store that keeps its files in the directories `staged` and `history` below `state`.
-    ///
     /// @param state the directory below which the files are kept. This is normally the state directory. It is the
     ///     replicated folder if the state directory is on another file system
     public ContentStore(
@@ -72,7 +71,7 @@ public final class ContentStore {
         this.partialDownloads = new PartialDownloads(state, staged);
         this.files = new StoredFiles(state, staged, history, partialDownloads);
         this.prefixes = new Prefixes(state, history);
-        this.old = new OldContents(state, history, prefixes, clock);
+        this.old = new OldContents(state, history, files, prefixes, clock);
         this.staged = new StagedContents(state, staged, files, inFolder, old, leases);
         this.growing = new GrowingCopies(state, folder, index, prefixes, reservations, () -> files.partPath("growing"));
         this.erasable = new ErasableContents(
@@ -83,7 +82,6 @@ public final class ContentStore {
         return erasable;
     }
 
-    /// Returns the in-memory cache of small file contents, which may not be on disk yet.
     public InlineContents inline() {
         return inline;
     }
@@ -213,11 +211,6 @@ public final class ContentStore {
         }
     }
 
-    @FunctionalInterface
-    private interface Opening {
-        FileHandle of(RelativePath part) throws IOException;
-    }
-
     private Receiver receive(
             Content.@Nullable File expected,
             Function<Digest, RelativePath> target,
@@ -230,7 +223,7 @@ public final class ContentStore {
             Content.@Nullable File expected,
             Function<Digest, RelativePath> target,
             Reservations.Reservation reservation,
-            Opening opening)
+            Io.Function<RelativePath, FileHandle> opening)
             throws IOException {
         RelativePath part = files.partPath(expected == null ? "upload" : expected.digest());
         try {
@@ -242,7 +235,7 @@ public final class ContentStore {
                 files.remember(digest, state.stat(target.apply(digest)));
             };
             return new Receiver(
-                    refused.write(expected, () -> opening.of(part)),
+                    refused.write(expected, () -> opening.apply(part)),
                     new Location(state, part, false),
                     target,
                     expected,
@@ -317,10 +310,7 @@ public final class ContentStore {
         });
     }
 
-    /// Copies file data that this node already has into a new receiver. Unlike [#stagePrivately], this method
-    /// leaves the call of [Receiver#finish] to the caller.
-    ///
-    /// @return null if this node does not have the content
+    /// Like [#stagePrivately], but leaves [Receiver#finish] to the caller. Returns null if the content is missing.
     public @Nullable Receiver receiveOwn(Content.File content) throws IOException {
         try (OpenContent source = open(content.digest(), ContentCheck.BY_CALLER)) {
             if (source == null) {
@@ -393,7 +383,6 @@ public final class ContentStore {
                 : files.verifyOrRemove(path, digest);
     }
 
-    /// Returns a receiver that writes the content of a file sequentially into the history directory.
     public Receiver receiveHistory(Content.File content, Reservations.DataSize data) throws IOException {
         return receive(content, files::historyPath, reservations.free().of(content, 0, data));
     }
@@ -406,8 +395,7 @@ public final class ContentStore {
         return inline.get(digest) != null || isOnDisk(digest);
     }
 
-    /// Returns whether this node has the file content on disk. Searches the same locations as [#isStored], except
-    /// memory.
+    /// Like [#isStored], but does not search the memory.
     public boolean isOnDisk(Digest digest) throws IOException {
 
         // Another thread may move the content between two of these checks. The history is checked last, because
@@ -418,9 +406,7 @@ public final class ContentStore {
                 || prefixes.has(digest);
     }
 
-    /// Opens the file content with this digest, wherever this node stores it.
-    ///
-    /// @return null if this node does not have the content, or if the content is damaged
+    /// Returns null if this node does not have the content, or if the content is damaged.
     public @Nullable OpenContent open(Digest digest, ContentCheck check) throws IOException {
         return switch (check) {
             case NONE -> openFirst(digest, (path, _) -> state.stat(path) != null);
@@ -435,8 +421,6 @@ public final class ContentStore {
         return open == null ? null : open.verified(digest);
     }
 
-    /// Returns an object that opens many file contents one after another. It is faster than [#open] if the files
-    /// are requested in the order of their entry ids.
     public NeighbouringFiles neighbours() {
         return inFolder.neighbours(this);
     }
@@ -502,9 +486,7 @@ public final class ContentStore {
         return own == null ? inFolder.openBeginning(path, content) : own;
     }
 
-    /// Copies stored file data into the empty file `target`, and verifies the copy.
-    ///
-    /// @return false if the content is missing or damaged
+    /// Copies a content into an empty file and verifies the copy. Returns false if it is missing or damaged.
     public boolean copyTo(Content.File content, FileHandle target) throws IOException {
         try (OpenContent source = open(content.digest(), ContentCheck.STORED_FILES)) {
             if (source == null || source.sizeBytes() != content.sizeBytes()) {

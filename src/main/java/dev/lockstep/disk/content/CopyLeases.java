@@ -1,5 +1,6 @@
 package dev.lockstep.disk.content;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Digest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,11 +23,6 @@ public final class CopyLeases {
     /// the copy a moment later.
     private final List<Observer> observers = new ArrayList<>();
 
-    @FunctionalInterface
-    public interface Ending {
-        void run() throws IOException;
-    }
-
     /// Records that an upcoming proposal of this node needs this file content. Other nodes then keep their copies
     /// of the content.
     public void claim(Digest content) {
@@ -41,8 +37,7 @@ public final class CopyLeases {
         return claimed.contains(content);
     }
 
-    /// Cancels any pending removal of this node's copy of a file content. Call this before confirming to a peer
-    /// that this node has the content.
+    /// Cancels any pending removal of this node's copy. Call this before confirming the copy to a peer.
     public void renew(Digest content) {
         synchronized (observers) {
             for (Observer one : observers) {
@@ -51,8 +46,7 @@ public final class CopyLeases {
         }
     }
 
-    /// Creates an observer, which detects when a peer asks for a stored copy again. Each background loop that
-    /// removes unneeded copies must have its own observer.
+    /// Each background loop that removes unneeded copies must have its own observer.
     public Observer newObserver() {
         synchronized (observers) {
             observers.add(new Observer());
@@ -81,9 +75,8 @@ public final class CopyLeases {
             }
         }
 
-        /// Runs the action that removes a stored file copy. Does nothing if a peer has asked for the copy
-        /// again (see `renew`) since the last call of [#observe].
-        public void end(Digest content, Ending ending) throws IOException {
+        /// Runs the action that removes a copy, unless `renew` was called for it since the last [#observe].
+        public void end(Digest content, Io.Action ending) throws IOException {
             synchronized (observers) {
                 if (unrenewed.remove(content)) {
                     ending.run();

@@ -1,5 +1,6 @@
 package dev.lockstep.disk.content;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
@@ -46,8 +47,6 @@ public final class FolderContents {
         this.inline = inline;
     }
 
-    /// Opens a file in the folder that has this digest. Returns null if no such file is known, or if all known
-    /// files have been modified since.
     @Nullable
     OpenContent open(Digest digest) throws IOException {
         OpenContent pending = openProposed(digest);
@@ -70,8 +69,7 @@ public final class FolderContents {
         return record == null || !record.content().equals(content) ? null : openHeld(record);
     }
 
-    /// Opens the locally changed file that a pending proposal has registered for this digest. Returns null if
-    /// there is no such file, or if the file has been modified since.
+    /// Opens the file that was passed to [#propose], unless it has been modified since.
     @Nullable
     OpenContent openProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
@@ -125,15 +123,13 @@ public final class FolderContents {
         return folder.stay();
     }
 
-    /// Returns whether the file content with this digest belongs to a pending proposal that only appends to a
-    /// file. Peers then need only the appended bytes.
+    /// Returns whether a pending proposal of this content only appends, so that peers need only the new bytes.
     public boolean isGrown(Digest digest) {
         ProposedFile own = proposed.get(digest);
         return own != null && own.grownAt().isPresent();
     }
 
-    /// Fsyncs the locally changed file that a pending proposal has registered for this digest. Does nothing if
-    /// there is no such file.
+    /// Fsyncs the file that was passed to [#propose], if there is one.
     public void syncProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
         if (own == null) {
@@ -149,15 +145,12 @@ public final class FolderContents {
         }
     }
 
-    /// Returns the size of the locally changed file that a pending proposal has registered for this digest.
-    /// Returns 0 if there is no such file.
     long proposedBytes(Digest digest) {
         ProposedFile own = proposed.get(digest);
         return own == null ? 0 : own.stamp().sizeBytes();
     }
 
-    /// Returns whether this node is currently proposing a file with this digest. This includes the time in which
-    /// the file is copied to peers.
+    /// Returns whether this node is proposing a file with this digest, or still copying it to peers.
     public boolean isProposed(Digest digest) {
         return proposed.containsKey(digest);
     }
@@ -174,8 +167,6 @@ public final class FolderContents {
                 .map(own -> own.grownAt().orElse(own.path()));
     }
 
-    /// Returns the mode and mtime of the locally changed file that a pending proposal has registered for this
-    /// digest.
     public Optional<Attributes> proposedAttributes(Digest digest) {
         return Optional.ofNullable(proposed.get(digest)).map(own -> own.stamp().attributes());
     }
@@ -190,8 +181,7 @@ public final class FolderContents {
         return record != null && record.content().equals(content);
     }
 
-    /// Selects the catalog entries whose local file is missing or has a different content, according to the
-    /// folder index. Only entries for regular files are returned.
+    /// Selects the regular files whose index record is missing or has a different content.
     public List<Entry> unrecorded(List<Entry> entries) {
         Map<EntryId, IndexRecord> records =
                 index.mains(entries.stream().map(Entry::id).toList());
@@ -211,16 +201,9 @@ public final class FolderContents {
 
     public boolean holds(EntryId entry, Content content) {
         IndexRecord record = index.main(entry);
-        try {
-            return record != null && record.content().equals(content) && isUnchanged(record);
-        } catch (IOException unreadable) {
-            return false;
-        }
+        return Io.orElse(() -> record != null && record.content().equals(content) && isUnchanged(record), false);
     }
 
-    /// Opens the file at a path in the folder.
-    ///
-    /// @return null if there is no regular file at that path
     public @Nullable OpenContent openAt(RelativePath path) throws IOException {
         Stamp stamp = folder.stat(path);
         return stamp == null || stamp.kind() != Kind.FILE ? null : openAt(folder, path, stamp);

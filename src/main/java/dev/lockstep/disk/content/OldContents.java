@@ -29,13 +29,19 @@ public final class OldContents {
     private final FolderRoot state;
     private final RelativePath history;
     private final Prefixes prefixes;
+    private final StoredFiles files;
     private final long openedNanos;
     private final InstantSource clock;
     /// The digests of the files that recently moved from the staging directory to the history without ever being
     /// in the folder. The oldest comes first. Each value is the time of the move. Guarded by `this`.
     private final Map<Digest, Long> unplaced = new LinkedHashMap<>();
 
-    OldContents(FolderRoot state, RelativePath history, Prefixes prefixes, InstantSource clock) {
+    /// False after the first failure. Further attempts could keep renewing the ctime, which gives a version its
+    /// age.
+    private volatile boolean canTakeOver = true;
+
+    OldContents(FolderRoot state, RelativePath history, StoredFiles files, Prefixes prefixes, InstantSource clock) {
+        this.files = files;
         this.openedNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
         this.clock = clock;
         this.prefixes = prefixes;
@@ -43,8 +49,7 @@ public final class OldContents {
         this.history = history;
     }
 
-    /// Records that a file content was never written to the folder. Call this before the file is moved from the
-    /// staging directory to the history.
+    /// Call this before a content that was never in the folder is moved from staging to the history.
     synchronized void markUnplaced(Digest digest) {
         forgetExpired();
         unplaced.remove(digest);
@@ -60,6 +65,7 @@ public final class OldContents {
 
     /// Passes each file content in the history to the action once, in no particular order. A content that is
     /// added or removed during the call may be left out.
+    /// Also takes over the files that still belong to a user, such as those that an older release has stored.
     public void forEach(Consumer<OldContent> action) throws IOException {
         forgetExpired();
         prefixes.forEach(action);
@@ -67,6 +73,9 @@ public final class OldContents {
             state.forEachItem(history, item -> {
                 String name = item.name().toString();
                 Stamp stamp = StoredFiles.isContentName(name) ? state.stat(history.child(item.name())) : null;
+                if (canTakeOver && files.needsTakeOver(stamp)) {
+                    canTakeOver = !files.needsTakeOver(files.takeOver(history.child(item.name()), stamp));
+                }
                 if (stamp != null) {
                     action.accept(content(Digest.parse(name), stamp));
                 }
@@ -106,8 +115,7 @@ public final class OldContents {
         }
     }
 
-    /// Returns the path of the history file that contains exactly the data with this digest, and no further
-    /// bytes. If there is no such file, returns a path that does not exist.
+    /// Returns the history file that has exactly this content, or else a path that does not exist.
     RelativePath path(Digest digest) throws IOException {
         RelativePath own = history.child(Name.of(digest.toString()));
         return state.stat(own) != null ? own : Objects.requireNonNullElse(prefixes.whole(digest), own);

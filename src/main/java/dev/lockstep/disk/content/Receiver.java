@@ -1,6 +1,7 @@
 package dev.lockstep.disk.content;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
@@ -39,8 +40,7 @@ public final class Receiver implements AutoCloseable {
     private final RelativePath part;
     private final Function<Digest, RelativePath> target;
     private final Content.@Nullable File expected;
-    private final PartialDownloads partialDownloads;
-    private final RefusedContents refusals;
+    private final Remains remains;
     private final Finished finished;
     private final Reservations.Reservation reservation;
     private Fingerprints.Hashing hashing;
@@ -60,20 +60,12 @@ public final class Receiver implements AutoCloseable {
         }
     }
 
-    /// A callback that runs after the received file has been renamed to its final name.
     @FunctionalInterface
     interface Finished {
         void as(Digest digest) throws IOException;
     }
 
-    /// The objects in which a download leaves its state. After a failure, `partialDownloads` keeps the bytes
-    /// received so far, and `refusals` remembers the write error.
     record Remains(PartialDownloads partialDownloads, RefusedContents refusals, Fingerprints fingerprints) {}
-
-    @FunctionalInterface
-    private interface DiskCall {
-        void run() throws IOException;
-    }
 
     /// @param part the temporary name that the file has until it is finished
     Receiver(
@@ -84,8 +76,7 @@ public final class Receiver implements AutoCloseable {
             Remains remains,
             Finished finished,
             Reservations.Reservation reservation) {
-        this.partialDownloads = remains.partialDownloads();
-        this.refusals = remains.refusals();
+        this.remains = remains;
         this.finished = finished;
         this.reservation = reservation;
         this.state = part.root();
@@ -121,8 +112,7 @@ public final class Receiver implements AutoCloseable {
         new OpenFile(file, bytes, null).read(0, bytes, this::keep);
     }
 
-    /// Like [#write], for bytes that the file already has at this offset, for example from [#beginWith]. The
-    /// bytes are hashed but not written.
+    /// Like [#write], but only hashes the bytes, because the file already has them, as after [#beginWith].
     public void keep(ByteBuffer bytes) throws IOException {
         long before = received;
         received += bytes.remaining();
@@ -165,7 +155,6 @@ public final class Receiver implements AutoCloseable {
         }
     }
 
-    /// Returns the number of bytes that have been received so far.
     public long received() {
         return received;
     }
@@ -242,14 +231,14 @@ public final class Receiver implements AutoCloseable {
         for (Receiver one : all) {
             one.isFinished = true;
             if (one.received >= PartialDownloads.BYTES_MIN) {
-                one.partialDownloads.drop(one.verified());
+                one.remains.partialDownloads().drop(one.verified());
             }
             one.finished.as(one.verified());
         }
     }
 
-    private void onDisk(DiskCall call) throws IOException {
-        boolean _ = refusals.write(expected, () -> {
+    private void onDisk(Io.Action call) throws IOException {
+        boolean _ = remains.refusals().write(expected, () -> {
             call.run();
             return true;
         });
@@ -266,8 +255,7 @@ public final class Receiver implements AutoCloseable {
     /// Sets the mode and mtime that the file will probably need in the folder. This saves system calls later,
     /// when the file is moved into the folder. Call this after [#verify].
     public void prepare(Attributes attributes) throws IOException {
-        // The owner must keep read and write permission. This node still has to read the file. The node also
-        // opens the file for writing later, to notify file watchers.
+        // The node still has to read the file, and later opens it for writing to notify file watchers.
         if ((attributes.mode() & OWNER_READS_AND_WRITES) == OWNER_READS_AND_WRITES) {
             file.setMode(attributes.mode());
         }
@@ -320,7 +308,7 @@ public final class Receiver implements AutoCloseable {
         if (expected == null || isWorthless || copiedBytes > received) {
             state.unlink(part);
         } else {
-            partialDownloads.keep(expected.digest(), part);
+            remains.partialDownloads().keep(expected.digest(), part);
         }
     }
 }

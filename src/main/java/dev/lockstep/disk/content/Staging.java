@@ -1,6 +1,7 @@
 package dev.lockstep.disk.content;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
@@ -111,8 +112,6 @@ public final class Staging {
         return other;
     }
 
-    /// Returns the extended attributes of an existing file that are not replicated. The replicated attributes are
-    /// taken from the new revision instead.
     private static LocalAttributes localOnly(Location at, IndexRecord old) throws IOException {
         LocalAttributes all = at.root().localAttributes(at.path());
         return all == null || all.isEmpty()
@@ -128,8 +127,7 @@ public final class Staging {
         return label;
     }
 
-    /// Returns whether a new file could be mistaken for a deleted file in the folder index, because both have the
-    /// same inode number and birth time.
+    /// Returns whether a new file has the inode number and birth time of a deleted file in the folder index.
     private boolean isNumberKnown(Stamp made) {
         return index.record(new Inode(made.device(), made.inode(), made.birthNanos(), 0)) != null;
     }
@@ -201,8 +199,7 @@ public final class Staging {
                         false);
     }
 
-    /// Returns another unused temporary path next to a staged file. The path can hold either the staged file or
-    /// the file that is being replaced.
+    /// Returns another unused temporary path next to a staged file, for that file or the one that it replaces.
     public Location another(Location staged) {
         StagedName name = StagedName.parse(staged.path().name()).orElseThrow();
         return staged.directory().child(name.with(nextUnique()).toName());
@@ -246,9 +243,8 @@ public final class Staging {
         if (inline != null && staysOpen(entry, isExchanged)) {
             return writeOpen(entry, inline, at, like);
         }
-        // Write the file under another name first. After a crash, a half-written file at `at` would be
-        // mistaken for a user's edit. The reason is that the later swap moves the user's file from the folder
-        // to `at`.
+        // After a crash, a half-written file at `at` would be mistaken for a user's edit, because the
+        // later swap moves the user's file to that path.
         Location part = isExchanged ? at.directory().child(Name.of(PART + incarnation + "." + count)) : at;
         Stamp stamp = write(entry, file, inline, part, like);
         if (stamp != null && isExchanged) {
@@ -261,7 +257,6 @@ public final class Staging {
         return stamp == null ? null : new Staged(at, stamp, false);
     }
 
-    /// A task that copies local file data to a staging directory on another disk.
     public final class Copy {
         private final EntryId entry;
         private final Content.File content;
@@ -320,8 +315,7 @@ public final class Staging {
         }
     }
 
-    /// Returns whether the staged file should stay open until it has been renamed into the folder. An executable
-    /// is never kept open, because Linux refuses to run a file that is open for writing.
+    /// An executable is never kept open, because Linux refuses to run a file that is open for writing.
     private static boolean staysOpen(Entry entry, boolean isExchanged) {
         return !isExchanged && (entry.attributes().mode() & EXECUTABLE) == 0;
     }
@@ -338,9 +332,10 @@ public final class Staging {
         }
     }
 
-    /// Applies the replicated attributes to a downloaded file, unless the file already has these attributes.
     private Staged adopt(Entry entry, Location at, boolean isExchanged, Stamp like) throws IOException {
-        FileHandle file = staysOpen(entry, isExchanged) ? openOrNull(at) : null;
+        // A read-only file cannot be opened for writing.
+        FileHandle file =
+                staysOpen(entry, isExchanged) ? Io.orNull(() -> at.root().openWrite(at.path())) : null;
         if (file == null) {
             return new Staged(at, give(entry, at, like), true);
         }
@@ -358,22 +353,11 @@ public final class Staging {
         }
     }
 
-    private static @Nullable FileHandle openOrNull(Location at) {
-        try {
-            return at.root().openWrite(at.path());
-        } catch (FolderException readOnly) {
-            return null;
-        }
-    }
-
-    /// Applies the replicated attributes to a file that this node has just written.
     private Stamp finish(Entry entry, FileHandle target, Stamp like) throws IOException {
         made = made == null ? target.stampWithLists() : made;
         return finish(entry, target, made, like);
     }
 
-    /// Applies the replicated attributes to an open file, and returns the new stat data.
-    ///
     /// @param now the current owner, group and ACLs of the file
     private Stamp finish(Entry entry, FileHandle target, Stamp now, Stamp like) throws IOException {
         giveExtended(entry, now, target);

@@ -1,5 +1,6 @@
 package dev.lockstep.disk.content;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Name;
@@ -41,7 +42,6 @@ public final class StoredFiles {
     private final PartialDownloads partialDownloads;
     private final AtomicLong parts = new AtomicLong();
     private final Fingerprints fingerprints = new Fingerprints();
-    /// The stat data of the files that are known to match their digests.
     private final VerifiedStamps checked = new VerifiedStamps();
     /// The verifications of large files that are in progress. Other threads wait for the running verification
     /// instead of reading the same file again. This matters because peers retry slow requests.
@@ -66,8 +66,7 @@ public final class StoredFiles {
         return fingerprints;
     }
 
-    /// Returns whether a file in the staging directory has been verified and is unchanged since then. If so,
-    /// [StagedContents#take] does not have to read the file.
+    /// Returns whether a staged file is unchanged since it was verified, so that it need not be read again.
     boolean isStagedAndRead(Digest digest) throws IOException {
         Stamp stamp = state.stat(stagedPath(digest));
         return stamp != null && checked.contains(digest, stamp);
@@ -88,12 +87,9 @@ public final class StoredFiles {
                 });
     }
 
-    /// Verifies the digest of a file that was moved out of the folder. If the history has a hard link to the same
-    /// file, the result is cached for that link too.
-    ///
-    /// @return whether the file matches `content`
+    /// Returns whether a displaced file matches `content`. The result is cached for its hard link in the history.
     public boolean verifyDisplaced(FileHandle file, Stamp stamp, Content.File content) throws IOException {
-        Reading read = () -> {
+        Io.Supplier<Boolean> read = () -> {
             boolean isRight = new Content.File(
                             FileDigests.of(file, stamp.sizeBytes(), fingerprints.again(content)), stamp.sizeBytes())
                     .equals(content);
@@ -103,22 +99,17 @@ public final class StoredFiles {
             }
             return isRight;
         };
-        return stamp.sizeBytes() <= Staging.PROMPT_BYTES_MAX ? read.isRight() : alone(content.digest(), read);
-    }
-
-    @FunctionalInterface
-    private interface Reading {
-        boolean isRight() throws IOException;
+        return stamp.sizeBytes() <= Staging.PROMPT_BYTES_MAX ? read.get() : alone(content.digest(), read);
     }
 
     /// Runs a verification, but first waits until no other thread is verifying a file with the same digest.
-    private boolean alone(Digest digest, Reading read) throws IOException {
+    private boolean alone(Digest digest, Io.Supplier<Boolean> read) throws IOException {
         CompletableFuture<Void> own = new CompletableFuture<>();
         for (var other = reading.putIfAbsent(digest, own); other != null; other = reading.putIfAbsent(digest, own)) {
             other.join();
         }
         try {
-            return read.isRight();
+            return read.get();
         } finally {
             reading.remove(digest);
             own.complete(null);
@@ -168,7 +159,6 @@ public final class StoredFiles {
         return found;
     }
 
-    /// Returns the digests of the history files that were found to be damaged since the last call.
     public Set<Digest> takeLost() {
         Set<Digest> taken = new HashSet<>(lost);
         lost.removeAll(taken);
@@ -192,7 +182,7 @@ public final class StoredFiles {
         try {
             Renames.toFree(new Location(state, displaced, false), new Location(state, path, false));
             // Mark the file as verified, so that the next lookup does not have to read it again.
-            remember(digest, state.stat(path));
+            remember(digest, takeOver(path, state.stat(path)));
         } catch (FolderException refused) {
             refused.rethrowUnless(Errno.EXISTS);
             state.unlinkIfThere(displaced);
@@ -218,7 +208,7 @@ public final class StoredFiles {
     public void markVerified(Digest digest, Stamp displaced) throws IOException {
         Stamp linked = state.stat(historyPath(digest));
         if (linked != null && linked.isSameInode(displaced)) {
-            remember(digest, linked);
+            remember(digest, takeOver(historyPath(digest), linked));
         }
     }
 
@@ -232,8 +222,34 @@ public final class StoredFiles {
         }
     }
 
-    /// Clears the set-user-ID and set-group-ID bits, so that nobody can run an outdated program with the
-    /// privileges of its owner.
+    /// Gives a history file to the node's user and group if that is permitted, so that the file does not count
+    /// against the quota of its former owner. The kernel clears the setuid bit in the same step.
+    ///
+    /// @return the stat data afterwards, or null if the file does not exist
+    @Nullable
+    Stamp takeOver(RelativePath path, @Nullable Stamp stamp) throws IOException {
+        if (stamp == null || !needsTakeOver(stamp)) {
+            return stamp;
+        }
+        Stamp own = state.ownedByProcess(stamp);
+        try {
+            if (state.rights(path, stamp).chown(own.owner(), own.group()) && (stamp.mode() & 0400) == 0) {
+                state.chmod(path, 0600);
+            }
+        } catch (FolderException refused) {
+            // The file has been pruned, or the node's own quota is used up.
+        }
+        return state.stat(path);
+    }
+
+    /// A file with another hard link keeps its owner, because it is still in use or may return to the folder.
+    boolean needsTakeOver(@Nullable Stamp stamp) {
+        return stamp != null
+                && stamp.links() == 1
+                && !state.ownedByProcess(stamp).equals(stamp);
+    }
+
+    /// Nobody must be able to run an outdated program with the privileges of its owner.
     private void removeSetIdBits(RelativePath displaced, Stamp stamp) throws FolderException {
         if ((stamp.mode() & SET_ID) != 0) {
             state.chmod(displaced, stamp.mode() & ~SET_ID);
@@ -242,8 +258,7 @@ public final class StoredFiles {
 
     // --- leftovers ---
 
-    /// Removes partial files that a killed process left behind. Large partial files are passed to
-    /// [PartialDownloads], so that their transfers can be resumed.
+    /// Removes the partial files of a killed process, but passes large ones to [PartialDownloads] to be resumed.
     public void removeParts() throws IOException {
         state.forEachItem(staged, item -> {
             String name = item.name().bytes().toUtf8();
@@ -261,9 +276,7 @@ public final class StoredFiles {
     /// incomplete. Reads only the files that have changed since the given time.
     ///
     /// @param sinceNanos the time in nanoseconds since 1970
-    /// @return the number of removed files
-    public int removeTorn(long sinceNanos) throws IOException {
-        int[] removed = {0};
+    public void removeTorn(long sinceNanos) throws IOException {
         for (RelativePath directory : List.of(staged, history)) {
             state.forEachItem(directory, item -> {
                 RelativePath path = directory.child(item.name());
@@ -274,12 +287,10 @@ public final class StoredFiles {
                         && stamp.ctimeNanos() >= sinceNanos
                         && !isRight(path, Digest.parse(item.name().toString()))) {
                     state.unlinkIfThere(path);
-                    removed[0]++;
                 }
                 return true;
             });
         }
-        return removed[0];
     }
 
     private boolean isRight(RelativePath path, Digest digest) throws IOException {

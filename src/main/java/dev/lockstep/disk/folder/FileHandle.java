@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// Every operation can throw [FolderException], for example with [Errno#DEVICE_FAILED] if the disk fails or with
 /// [Errno#NO_SPACE]. After [#close()], every operation throws [IllegalStateException].
 public interface FileHandle extends EntryPermissions, AutoCloseable {
-    /// Returns the path that was used to open the file.
     RelativePath path();
 
     /// Returns the current stat data of the open file. The link count is zero if the file has been deleted.
@@ -23,9 +22,8 @@ public interface FileHandle extends EntryPermissions, AutoCloseable {
     Stamp stampWithLists() throws FolderException;
 
     /// Returns the extended attributes of the file, or null if they cannot be read.
-    default @Nullable LocalAttributes localAttributes() {
-        return LocalAttributes.NONE;
-    }
+    @Nullable
+    LocalAttributes localAttributes();
 
     /// Performs one read into the remaining space of `target`. Reads at most 64 KiB unless the buffer is direct.
     ///
@@ -43,9 +41,7 @@ public interface FileHandle extends EntryPermissions, AutoCloseable {
     long copyTo(FileHandle target, long bytes) throws FolderException;
 
     /// The size of the file without its holes.
-    default long dataBytes() throws FolderException {
-        return stamp().sizeBytes();
-    }
+    long dataBytes() throws FolderException;
 
     /// Truncates the file, or extends it with zeros.
     void truncate(long sizeBytes) throws FolderException;
@@ -77,9 +73,7 @@ public interface FileHandle extends EntryPermissions, AutoCloseable {
     boolean hasOpenWriters() throws FolderException;
 
     /// Returns the processes that are known to have the file open for writing, each in the form "name (pid 123)".
-    default List<String> writingPrograms() throws FolderException {
-        return List.of();
-    }
+    List<String> writingPrograms() throws FolderException;
 
     /// Like [#hasOpenWriters], but keeps the kernel's lease on the file, see fcntl(2). A program that later opens
     /// the file for writing has to wait until this handle is closed.

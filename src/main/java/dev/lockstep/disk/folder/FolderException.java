@@ -1,31 +1,27 @@
 package dev.lockstep.disk.folder;
 
+import dev.lockstep.base.failure.CodedException;
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.disk.linux.Errno;
-import java.io.IOException;
 import java.util.List;
 
 /// Thrown if the kernel or the disk refuses a file operation.
-public final class FolderException extends IOException {
+public final class FolderException extends CodedException {
     private final Errno errno;
-    private final int number;
 
-    private FolderException(Errno errno, int number, String message) {
-        super(message);
+    private FolderException(Errno errno, String subject, String reason) {
+        super(errno == Errno.NO_SPACE ? ErrorCode.NO_SPACE : ErrorCode.OTHER, subject + ": " + reason, reason);
         this.errno = errno;
-        this.number = number;
     }
 
     /// @param number the `errno` of the failed system call, `> 0`
     static FolderException of(int number, String operation, Object path) {
         Errno errno = Errno.of(number);
-        return new FolderException(
-                errno, number, operation + " " + path + ": " + errno.text() + " (errno " + number + ")");
+        return new FolderException(errno, operation + " " + path, errno.text() + " (errno " + number + ")");
     }
 
-    /// Creates an exception for a failure that does not come from the kernel, but from Lockstep or a simulated
-    /// disk.
     public static FolderException of(Errno errno, String operation, Object path) {
-        return new FolderException(errno, 0, operation + " " + path + ": " + errno.text());
+        return new FolderException(errno, operation + " " + path, errno.text());
     }
 
     public Errno errno() {
@@ -40,6 +36,6 @@ public final class FolderException extends IOException {
 
     /// Returns the reason without the operation and the path, for output that already shows the path.
     public String reason() {
-        return errno.text() + (number == 0 ? "" : " (errno " + number + ")");
+        return detail();
     }
 }

@@ -30,8 +30,7 @@ public interface FolderRoot extends AutoCloseable {
     /// directory, or a file that names the node to which the folder belongs. See [#isMarked].
     RelativePath HIDDEN = RelativePath.of(".lockstep");
 
-    /// The path of a temporary test file or directory that exists briefly while a node starts, see
-    /// [RenameSupport].
+    /// The path of a temporary test file or directory that exists briefly while a node starts, see [RenameSupport].
     RelativePath PROBE = RelativePath.of(".lockstep-probe");
 
     /// Names in the root that are never replicated: [#HIDDEN], [#PROBE], and the directory that ext4 creates in
@@ -103,9 +102,7 @@ public interface FolderRoot extends AutoCloseable {
     }
 
     /// Starts to keep directories open for the calling thread. Use this before making many calls in sequence.
-    default DirectoryCacheScope stay() {
-        return () -> {};
-    }
+    DirectoryCacheScope stay();
 
     /// Returns the stat data of the entry at `path`. Returns null if the entry or a parent is missing, or if a
     /// parent is not a directory or is a symlink.
@@ -119,21 +116,17 @@ public interface FolderRoot extends AutoCloseable {
     Stamp statWithLists(RelativePath path) throws FolderException;
 
     /// Returns the extended attributes of an entry, or null if they cannot be read.
-    default @Nullable LocalAttributes localAttributes(RelativePath path) throws FolderException {
-        return LocalAttributes.NONE;
-    }
+    @Nullable
+    LocalAttributes localAttributes(RelativePath path) throws FolderException;
 
     /// Returns the extended attributes that a new file at this path inherits from its directory.
-    default LocalAttributes inheritedAttributes(RelativePath path) throws FolderException {
-        return LocalAttributes.NONE;
-    }
+    LocalAttributes inheritedAttributes(RelativePath path) throws FolderException;
 
     /// Returns all entries of a directory, in no particular order.
     ///
     /// @throws FolderException if the directory cannot be read to the end; a partial listing is never returned
     List<DirectoryItem> list(RelativePath directory) throws FolderException;
 
-    /// Receives the entries of a directory one at a time.
     @FunctionalInterface
     interface ItemVisitor {
         /// @return true to continue with the next entry, or false to stop the listing
@@ -142,15 +135,8 @@ public interface FolderRoot extends AutoCloseable {
 
     /// Like [#list], but uses a bounded amount of memory. An entry that is added or removed during the listing
     /// may be omitted.
-    default void forEachItem(RelativePath directory, ItemVisitor visitor) throws IOException {
-        for (DirectoryItem item : list(directory)) {
-            if (!visitor.visit(item)) {
-                return;
-            }
-        }
-    }
+    void forEachItem(RelativePath directory, ItemVisitor visitor) throws IOException;
 
-    /// Receives the entries of a directory together with their stat data.
     @FunctionalInterface
     interface Look {
         /// @param stamp the stat data of the entry, or null if it was not read; it is never read for
@@ -240,9 +226,7 @@ public interface FolderRoot extends AutoCloseable {
     /// directory if both belong to the same quota.
     ///
     /// @return whether the quota of the file has changed
-    default boolean joinQuota(RelativePath file, FolderRoot to, RelativePath directory) throws FolderException {
-        return false;
-    }
+    boolean joinQuota(RelativePath file, FolderRoot to, RelativePath directory) throws FolderException;
 
     /// Opens a regular file for writing and closes it again, so that programs that watch the folder get an event.
     /// Does nothing if permission is denied. Executables are skipped, because Linux refuses to run a file that is
@@ -259,6 +243,9 @@ public interface FolderRoot extends AutoCloseable {
     /// and not its target. Set the owner and permissions before calling [#setMtime]. Every operation throws
     /// [Errno#NOT_FOUND] if the path no longer leads to the inode of `expected`.
     EntryPermissions rights(RelativePath path, Stamp expected);
+
+    /// Returns a copy of the stat data with the user and group that this process runs as.
+    Stamp ownedByProcess(Stamp stamp);
 
     /// Sets the permission bits of a file or directory. The setuid, setgid and sticky bits are cleared on a file
     /// and preserved on a directory.
@@ -278,9 +265,7 @@ public interface FolderRoot extends AutoCloseable {
     ///
     /// @param directory the directory in which a temporary test file is created
     /// @return the interval in nanoseconds; 0 if two changes always get different times
-    default long clockTickNanos(RelativePath directory) throws FolderException {
-        return 0;
-    }
+    long clockTickNanos(RelativePath directory) throws FolderException;
 
     /// Makes all writes durable, both on the root's file system and on the disks that are mounted inside the
     /// root.

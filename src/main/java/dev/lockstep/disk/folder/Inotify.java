@@ -103,12 +103,9 @@ public final class Inotify implements AutoCloseable {
     /// @return the number of the watch, which is the existing number if the directory is already watched
     /// @throws FolderException [Errno#NO_SPACE] if the limit on inotify watches has been reached
     public int addWatch(DirectoryHandle directory) throws FolderException {
-        int number = directory.descriptor().acquire();
-        try {
-            return addWatch(Bytes.utf8("/proc/self/fd/" + number), directory.path(), MASK);
-        } finally {
-            directory.descriptor().release();
-        }
+        return directory
+                .descriptor()
+                .use((_, number) -> addWatch(Bytes.utf8("/proc/self/fd/" + number), directory.path(), MASK));
     }
 
     public int addWatch(Path directory) throws FolderException {
@@ -211,7 +208,6 @@ public final class Inotify implements AutoCloseable {
         return decoded;
     }
 
-    /// Makes a waiting [#read] return.
     public void wake() {
         long _ = wake.use((scratch, number) -> {
             scratch.struct().set(ValueLayout.JAVA_LONG, 0, 1L);

@@ -9,7 +9,6 @@ import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.disk.linux.NativeCalls;
 import dev.lockstep.disk.linux.OpenFlags;
 import dev.lockstep.disk.linux.Scratch;
-import dev.lockstep.disk.linux.ScratchPool;
 import dev.lockstep.disk.linux.SystemCall;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -49,25 +48,19 @@ final class NativeFileHandle implements FileHandle {
     }
 
     private final RelativePath path;
-    private final ScratchPool scratches;
     private final Descriptor descriptor;
     private final DiskNumbers numbers;
     private final boolean isWriting;
     private boolean isLeased;
 
-    NativeFileHandle(
-            RelativePath path, ScratchPool scratches, Descriptor descriptor, DiskNumbers numbers, boolean isWriting) {
+    NativeFileHandle(RelativePath path, Descriptor descriptor, DiskNumbers numbers, boolean isWriting) {
         this.isWriting = isWriting;
         this.path = path;
-        this.scratches = scratches;
         this.descriptor = descriptor;
         this.numbers = numbers;
     }
 
-    /// Opens the regular file that the `O_PATH` descriptor `place` refers to.
-    ///
-    /// @param access the open flags; 0 opens the file for reading
-    /// @return a descriptor, or a negated errno
+    /// Opens the regular file behind an `O_PATH` descriptor. Returns a descriptor, or a negated errno.
     static int reopen(Scratch scratch, int place, int access) {
         return open(scratch, place, scratch.putDescriptor(place), access);
     }
@@ -95,7 +88,6 @@ final class NativeFileHandle implements FileHandle {
         return ProcWriters.programs(deviceStamp());
     }
 
-    /// Returns the stat data with the kernel's device number instead of Lockstep's stable disk number.
     Stamp deviceStamp() throws FolderException {
         return Statx.of(descriptor, Statx::stamp);
     }
@@ -115,22 +107,21 @@ final class NativeFileHandle implements FileHandle {
         if (!target.hasRemaining()) {
             return 0;
         }
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
         try {
-            MemorySegment into = target.isDirect() ? MemorySegment.ofBuffer(target) : scratch.io();
-            int wanted = (int) Math.min(target.remaining(), into.byteSize());
-            long got = NativeCalls.call(scratch, SystemCall.PREAD64, number, into.address(), wanted, offset);
-            int bytes = (int) NativeFolderRoot.require(got, "read", path);
-            if (target.isDirect()) {
-                target.position(target.position() + bytes);
-            } else {
-                target.put(into.asSlice(0, bytes).asByteBuffer());
-            }
-            return bytes == 0 ? -1 : bytes;
+            return descriptor.use((scratch, number) -> {
+                MemorySegment into = target.isDirect() ? MemorySegment.ofBuffer(target) : scratch.io();
+                int wanted = (int) Math.min(target.remaining(), into.byteSize());
+                long got = NativeCalls.call(scratch, SystemCall.PREAD64, number, into.address(), wanted, offset);
+                int bytes = (int) NativeFolderRoot.require(got, "read", path);
+                if (target.isDirect()) {
+                    target.position(target.position() + bytes);
+                } else {
+                    target.put(into.asSlice(0, bytes).asByteBuffer());
+                }
+                return bytes == 0 ? -1 : bytes;
+            });
         } finally {
             Reference.reachabilityFence(target);
-            give(scratch);
         }
     }
 
@@ -142,16 +133,16 @@ final class NativeFileHandle implements FileHandle {
 
     @Override
     public void write(ByteBuffer source, long offset) throws FolderException {
-        int number = descriptor.acquire();
-        Scratch scratch = scratches.take();
         try {
-            long at = offset;
-            while (source.hasRemaining()) {
-                at += writeOnce(scratch, number, source, at);
-            }
+            descriptor.use((scratch, number) -> {
+                long at = offset;
+                while (source.hasRemaining()) {
+                    at += writeOnce(scratch, number, source, at);
+                }
+                return at;
+            });
         } finally {
             Reference.reachabilityFence(source);
-            give(scratch);
         }
     }
 
@@ -208,19 +199,14 @@ final class NativeFileHandle implements FileHandle {
             return end;
         }
         // If the file system cannot seek to holes, the whole file is treated as data.
-        boolean isUnknown = found < 0 && Errno.of((int) -found) == Errno.UNSUPPORTED;
-        return isUnknown ? (what == SEEK_DATA ? offset : end) : clamped(found, end);
-    }
-
-    private long clamped(long found, long end) throws FolderException {
+        if (found < 0 && Errno.of((int) -found) == Errno.UNSUPPORTED) {
+            return what == SEEK_DATA ? offset : end;
+        }
         return Math.min(NativeFolderRoot.require(found, "seek in", path), end);
     }
 
     private long copyTo(NativeFileHandle target, long offset, long bytes) throws FolderException {
-        int from = descriptor.acquire();
-        int to = target.descriptor.acquire();
-        Scratch scratch = scratches.take();
-        try {
+        return descriptor.use((scratch, from) -> target.descriptor.use((_, to) -> {
             long done = 0;
             boolean isInKernel = true;
             while (done < bytes) {
@@ -237,10 +223,7 @@ final class NativeFileHandle implements FileHandle {
                 }
             }
             return done;
-        } finally {
-            target.descriptor.release();
-            give(scratch);
-        }
+        }));
     }
 
     private static long copyInKernel(Scratch scratch, int from, int to, long offset, long bytes) {
@@ -416,11 +399,6 @@ final class NativeFileHandle implements FileHandle {
 
     private void act(String operation, SystemCall call, long argument) throws FolderException {
         NativeFolderRoot.require(descriptor.call(call, argument, 0, 0), operation, path);
-    }
-
-    private void give(Scratch scratch) {
-        scratches.give(scratch);
-        descriptor.release();
     }
 
     @Override

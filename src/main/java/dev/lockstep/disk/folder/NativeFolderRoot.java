@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A folder on Linux. Every operation uses openat2(2) to resolve the parent of its path from the open descriptor,
@@ -49,6 +50,8 @@ public final class NativeFolderRoot implements FolderRoot {
     private final Descent descent;
     private final DiskNumbers numbers;
     private final MountedDisks disks;
+    private final int user;
+    private final int group;
     private final Map<Thread, OpenDirectories> kept = new ConcurrentHashMap<>();
 
     private NativeFolderRoot(
@@ -58,6 +61,8 @@ public final class NativeFolderRoot implements FolderRoot {
         this.descriptor = descriptor;
         this.descent = descent;
         this.numbers = numbers;
+        this.user = (int) descriptor.call(SystemCall.GETEUID, 0, 0, 0);
+        this.group = (int) descriptor.call(SystemCall.GETEGID, 0, 0, 0);
         this.disks = MountedDisks.below(location, numbers);
     }
 
@@ -108,8 +113,6 @@ public final class NativeFolderRoot implements FolderRoot {
         return Statx.of(descriptor, Statx::uniqueMount);
     }
 
-    /// Returns the stat data of the root, with the kernel's device number instead of Lockstep's stable disk
-    /// number.
     private Stamp deviceStamp() throws FolderException {
         return Statx.of(descriptor, Statx::stamp);
     }
@@ -266,7 +269,6 @@ public final class NativeFolderRoot implements FolderRoot {
         }
     }
 
-    /// Opens a directory for listing, watching and syncing.
     public DirectoryHandle openDirectory(RelativePath directory) throws FolderException {
         return descriptor.use((scratch, _) -> {
             int number = open(scratch, directory, OpenFlags.READ_DIRECTORY, 0);
@@ -335,7 +337,7 @@ public final class NativeFolderRoot implements FolderRoot {
     /// @param opened a descriptor, or a negated errno
     private NativeFileHandle handle(RelativePath path, long opened, int access) throws FolderException {
         Descriptor file = new Descriptor((int) require(opened, "open", path), path, scratches);
-        return new NativeFileHandle(path, scratches, file, numbers, access != 0);
+        return new NativeFileHandle(path, file, numbers, access != 0);
     }
 
     @Override
@@ -383,7 +385,7 @@ public final class NativeFolderRoot implements FolderRoot {
                 file.close();
             }
             require(done, "set mode of", path);
-            return new NativeFileHandle(path, scratches, file, numbers, true);
+            return new NativeFileHandle(path, file, numbers, true);
         });
     }
 
@@ -508,6 +510,11 @@ public final class NativeFolderRoot implements FolderRoot {
     // --- attributes ---
 
     @Override
+    public Stamp ownedByProcess(Stamp stamp) {
+        return stamp.ownedBy(user, group);
+    }
+
+    @Override
     public EntryPermissions rights(RelativePath path, Stamp expected) {
         return new PathPermissions(this, path, expected);
     }
@@ -552,8 +559,6 @@ public final class NativeFolderRoot implements FolderRoot {
 
     /// Returns false if a system call failed because permission was denied or the file system does not support
     /// it. Throws for any other failure.
-    ///
-    /// @param result the result of the system call
     static boolean isAllowed(long result, String operation, Object path) throws FolderException {
         Errno errno = result < 0 ? Errno.of((int) -result) : null;
         if (errno == Errno.PERMISSION || errno == Errno.UNSUPPORTED) {
@@ -645,9 +650,7 @@ public final class NativeFolderRoot implements FolderRoot {
         }));
     }
 
-    /// Opens the parent directory of `path`, and runs `action` with its descriptor.
-    ///
-    /// @return the result of `action`, or the negated errno if the parent cannot be opened
+    /// Runs `action` on the open parent directory. Returns its result, or the negated errno of the failed open.
     private long atParent(Scratch scratch, RelativePath path, IntToLongFunction action) {
         requireNamed(path);
         if (path.depth() == 1) {
@@ -690,10 +693,7 @@ public final class NativeFolderRoot implements FolderRoot {
     }
 
     private static void requireLinkTarget(Bytes target) {
-        boolean hasZero = false;
-        for (int i = 0; i < target.size(); i++) {
-            hasZero |= target.at(i) == 0;
-        }
+        boolean hasZero = IntStream.range(0, target.size()).anyMatch(i -> target.at(i) == 0);
         if (target.size() == 0 || target.size() >= Scratch.PATH_BYTES_MAX || hasZero) {
             throw new IllegalArgumentException(
                     "the symlink target is empty, is too long or has a zero byte: " + target.size() + " bytes");

@@ -1,5 +1,6 @@
 package dev.lockstep.disk.folder;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
@@ -13,11 +14,6 @@ import java.io.IOException;
 /// such a path cannot replace another program's file.
 public final class Renames {
     private Renames() {}
-
-    /// Finds an unused path outside the folder, to which a file can be moved temporarily.
-    public interface Between {
-        Location find() throws IOException;
-    }
 
     /// Moves a user's file back into the folder. The file gets the given path, or another name in the same
     /// directory.
@@ -71,8 +67,9 @@ public final class Renames {
 
     /// Moves an entry of the folder to an unused path, which may be inside or outside the folder.
     ///
+    /// @param between finds an unused path outside the folder, to which a file can be moved temporarily
     /// @throws FolderException [Errno#EXISTS] if the path is taken
-    public static void move(Location from, Location to, Between between) throws IOException {
+    public static void move(Location from, Location to, Io.Supplier<Location> between) throws IOException {
         try {
             from.root().rename(from.path(), to.root(), to.path(), RenameMode.NO_REPLACE);
         } catch (FolderException refused) {
@@ -84,7 +81,7 @@ public final class Renames {
             } else {
                 // Move the file to a temporary name first. Linking the file directly to the target would be
                 // unsafe: a program could save a new file under the old name just before that name is unlinked.
-                Location hidden = between.find();
+                Location hidden = between.get();
                 from.root().rename(from.path(), hidden.root(), hidden.path(), RenameMode.REPLACE);
                 try {
                     toFree(hidden, to);

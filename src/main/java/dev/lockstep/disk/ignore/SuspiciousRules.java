@@ -1,9 +1,9 @@
 package dev.lockstep.disk.ignore;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.SavedText;
-import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.DirectoryItem;
 import dev.lockstep.disk.folder.metadata.Kind;
@@ -297,11 +297,7 @@ public final class SuspiciousRules {
         }
 
         private List<DirectoryItem> list(RelativePath directory) {
-            try {
-                return root.list(directory);
-            } catch (FolderException unreadable) {
-                return List.of();
-            }
+            return Io.orElse(() -> root.list(directory), List.of());
         }
 
         private void compare(RelativePath path, boolean isDirectory) {

@@ -81,6 +81,7 @@ public final class FolderIndex implements AutoCloseable {
     private long entries;
     private long fileBytes;
     private long writes;
+    private Consumer<DiskName> directoryNames = _ -> {};
     private final AtomicLong directoryChanges = new AtomicLong();
     /// Whether the index may contain spare records, which describe additional local files for the same catalog
     /// entry. Most folders have no spare records, so the search for them can usually be skipped.
@@ -94,7 +95,7 @@ public final class FolderIndex implements AutoCloseable {
         if (count == null || count.length < 2 * Long.BYTES) {
             store.scan(new byte[] {BY_INODE}, (key, value) -> {
                 entries++;
-                fileBytes += sizeBytes(RecordBytes.decode(value));
+                fileBytes += RecordBytes.decode(value).content().fileBytes();
                 updateFlags(inode(key, 1), RecordBytes.isSpare(value));
                 return true;
             });
@@ -132,7 +133,6 @@ public final class FolderIndex implements AutoCloseable {
         return workspace;
     }
 
-    /// See [IndexStore#purge].
     public void purge() throws IOException {
         store.purge();
     }
@@ -161,10 +161,6 @@ public final class FolderIndex implements AutoCloseable {
         return fileBytes;
     }
 
-    private static long sizeBytes(IndexRecord record) {
-        return record.content() instanceof Content.File file ? file.sizeBytes() : 0;
-    }
-
     /// Returns the number of writes to the index so far. Read this number before a sync of the file system, to
     /// know how many writes the sync makes durable.
     public synchronized long writes() {
@@ -174,6 +170,19 @@ public final class FolderIndex implements AutoCloseable {
     /// Returns a counter that increases whenever the record of any directory changes.
     public long directoryChanges() {
         return directoryChanges.get();
+    }
+
+    /// Sets the listener for each name that gains or loses the record of a directory. It must not use the index.
+    public synchronized void onDirectoryName(Consumer<DiskName> listener) {
+        directoryNames = listener;
+    }
+
+    private void setName(IndexRecord record, @Nullable Inode file) {
+        diskNames.put(record.diskName(), file);
+        pending.add(new Write(diskNameKey(record.diskName()), file == null ? null : key(file)));
+        if (record.content().isDirectory()) {
+            directoryNames.accept(record.diskName());
+        }
     }
 
     private void count(IndexRecord record) {
@@ -222,8 +231,7 @@ public final class FolderIndex implements AutoCloseable {
         return value == null ? null : inode(value, 0);
     }
 
-    /// Like [#main], for many entries in one call. Entries without a record are omitted. Does not fill the
-    /// caches.
+    /// Like [#main], for many entries in one call. Entries without a record are omitted. Does not fill the caches.
     public Map<EntryId, IndexRecord> mains(Collection<EntryId> ids) {
         write();
         List<byte[]> entryKeys =
@@ -238,8 +246,7 @@ public final class FolderIndex implements AutoCloseable {
         return found;
     }
 
-    /// Returns all index records for a catalog entry. These are the main record, and a spare record for each
-    /// additional local file that represents the same entry.
+    /// Returns the main record and the spare records of a catalog entry.
     public List<IndexRecord> of(EntryId id) {
         List<IndexRecord> all =
                 new ArrayList<>(hasSpares ? found(key(SPARE, id.value()), Integer.MAX_VALUE) : List.of());
@@ -431,8 +438,7 @@ public final class FolderIndex implements AutoCloseable {
         Inode there = diskNames.get(record.diskName());
         putLater(record);
         if (there != null && !there.equals(record.inode())) {
-            diskNames.put(record.diskName(), there);
-            pending.add(new Write(diskNameKey(record.diskName()), key(there)));
+            setName(record, there);
         }
         write();
     }
@@ -513,7 +519,8 @@ public final class FolderIndex implements AutoCloseable {
         byte[] inode = key(file);
         updateFlags(file, record.isSpare());
         count(record);
-        fileBytes += sizeBytes(record) - (before == null ? 0 : sizeBytes(before));
+        fileBytes += record.content().fileBytes()
+                - (before == null ? 0 : before.content().fileBytes());
         // Cache exactly the record that a read from the database would return. If the stat data has no ACLs,
         // the database also drops the ACLs from the attributes.
         records.put(
@@ -521,8 +528,7 @@ public final class FolderIndex implements AutoCloseable {
         RecordBytes.put(encoding.clear(), record);
         pending.add(new Write(key(BY_INODE, file), RecordBytes.written(encoding)));
         if (!file.equals(diskNames.get(record.diskName()))) {
-            diskNames.put(record.diskName(), file);
-            pending.add(new Write(diskNameKey(record.diskName()), inode));
+            setName(record, file);
         }
         if (record.isSpare()) {
             pending.add(new Write(with(key(SPARE, record.id().value()), inode), NOTHING));
@@ -543,13 +549,11 @@ public final class FolderIndex implements AutoCloseable {
             records.put(file, null);
             pending.add(new Write(key(BY_INODE, file), null));
             entries--;
-            fileBytes -= sizeBytes(before);
+            fileBytes -= before.content().fileBytes();
         }
         return before;
     }
 
-    /// Removes the outdated lookup keys when the record of a file is replaced. Keys that are also valid for the
-    /// new record are kept.
     private void removeKeys(@Nullable IndexRecord before, @Nullable IndexRecord next) {
         if (before == null) {
             return;
@@ -559,8 +563,7 @@ public final class FolderIndex implements AutoCloseable {
         // Remove the lookup key for the old name, unless that key already refers to another file.
         if ((next == null || !next.diskName().equals(before.diskName()))
                 && file.equals(diskNames.get(before.diskName()))) {
-            diskNames.put(before.diskName(), null);
-            pending.add(new Write(diskNameKey(before.diskName()), null));
+            setName(before, null);
         }
         boolean isSameEntry = next != null && next.id().equals(before.id()) && next.isSpare() == before.isSpare();
         if (!isSameEntry && before.isSpare()) {

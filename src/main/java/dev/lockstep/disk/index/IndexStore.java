@@ -1,7 +1,6 @@
 package dev.lockstep.disk.index;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -12,19 +11,8 @@ import org.jspecify.annotations.Nullable;
 public interface IndexStore extends AutoCloseable {
     byte @Nullable [] get(byte[] key);
 
-    /// Like [#get], for several keys.
-    ///
-    /// @return the values of the keys that exist, in any order
-    default List<byte[]> getAll(List<byte[]> keys) {
-        List<byte[]> found = new ArrayList<>(keys.size());
-        for (byte[] key : keys) {
-            byte[] value = get(key);
-            if (value != null) {
-                found.add(value);
-            }
-        }
-        return found;
-    }
+    /// Returns the values of the keys that exist, in any order.
+    List<byte[]> getAll(List<byte[]> keys);
 
     /// Passes each record whose key begins with `prefix` to the visitor, in key order. Stops when the visitor
     /// returns false.
@@ -44,11 +32,7 @@ public interface IndexStore extends AutoCloseable {
         return isFound[0];
     }
 
-    default void clear(byte[] prefix) {
-        List<Write> removals = new ArrayList<>();
-        scan(prefix, (key, _) -> removals.add(new Write(key, null)));
-        write(removals);
-    }
+    void clear(byte[] prefix);
 
     /// Returns the smallest possible key that is greater than `key`.
     static byte[] successor(byte[] key) {
@@ -67,7 +51,6 @@ public interface IndexStore extends AutoCloseable {
     @Override
     void close();
 
-    /// Writes or removes one record.
     final class Write {
         private final byte[] key;
         private final byte @Nullable [] value;

@@ -1,7 +1,6 @@
 package dev.lockstep.disk.linux;
 
-/// The system calls that Lockstep uses, with their numbers on x86-64 and on aarch64 (which uses the generic
-/// table).
+/// The system calls that Lockstep uses, with their numbers on x86-64 and on aarch64 (which uses the generic table).
 public enum SystemCall {
     CLOSE(3, 57),
     COPY_FILE_RANGE(326, 285),
@@ -23,6 +22,8 @@ public enum SystemCall {
     FSYNC(74, 82),
     FTRUNCATE(77, 46),
     GETDENTS64(217, 61),
+    GETEGID(108, 177),
+    GETEUID(107, 175),
     GETXATTR(191, 8),
     INOTIFY_ADD_WATCH(254, 27),
     INOTIFY_INIT1(294, 26),

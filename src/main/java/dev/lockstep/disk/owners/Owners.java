@@ -55,9 +55,6 @@ public final class Owners {
     private volatile Set<String> unsetBefore = Set.of();
     private volatile boolean wereCompared;
 
-    /// @param clock a monotonic clock in nanoseconds
-    /// @param isByNumber whether the cluster currently replicates owners by number
-    /// @param selection returns which extended attributes the cluster currently replicates
     public Owners(LongSupplier clock, BooleanSupplier isByNumber, Supplier<AttributeSelection> selection) {
         this.xattrs = new Xattrs(selection);
         this.isByNumber = isByNumber;
@@ -321,8 +318,6 @@ public final class Owners {
         return owned.allowing(wanted.mode(), "");
     }
 
-    /// Whether a file already has the wanted modification time, and the owner and permissions that [#give] would
-    /// set.
     public boolean isGiven(Attributes wanted, Stamp now, Stamp like) {
         return now.mode() == wanted.mode()
                 && now.mtimeNanos() == wanted.mtimeNanos()
@@ -373,10 +368,7 @@ public final class Owners {
 
     // --- owners that could not be set ---
 
-    /// Compares the owner, group, access control lists and extended attributes on disk with the replicated
-    /// values. Any differences are recorded for `lockstep status`.
-    ///
-    /// @param file the name of the file, for the message
+    /// Records for `lockstep status` how the owners, ACLs and extended attributes differ from the replicated ones.
     public void compare(Attributes agreed, Stamp left, Name file) {
         if (unset.size() >= UNSET_MAX) {
             return;
@@ -385,11 +377,10 @@ public final class Owners {
         compare("user ", agreed.owner(), users, left.owner());
         compare("group ", AccessLists.groupIn(agreed.group()), groups, left.group());
         privateFileReader(agreed, left)
-                .ifPresent(who -> addOnce(who + " can read root's private file ", file + " here"));
-        if (isByNumber() && agreed.directoryBits() != left.directoryBits()) {
-            boolean isMissing = (agreed.directoryBits() & ~left.directoryBits()) != 0;
-            addOnce("a setgid or sticky bit is " + (isMissing ? "not set" : "set only") + " here on ", file.toString());
-        }
+                .map(who -> who + " can read root's private file ")
+                .filter(start -> unset.stream().noneMatch(line -> line.startsWith(start)))
+                .ifPresent(start -> unset.add(start + file + " here"));
+
         AccessLists lists = AccessLists.in(agreed.group());
         if (lists.isEmpty() && (left.lists() == null || left.lists().isEmpty())) {
             return;
@@ -427,14 +418,6 @@ public final class Owners {
     private static String shown(Accounts accounts, int id) {
         String name = accounts.name(id);
         return name.isEmpty() ? Integer.toUnsignedString(id) : name;
-    }
-
-    /// Adds a message about an ownership problem, unless a message that begins with `start` already exists. Each
-    /// kind of problem is thus reported for only one file.
-    private void addOnce(String start, String end) {
-        if (unset.stream().noneMatch(line -> line.startsWith(start))) {
-            unset.add(start + end);
-        }
     }
 
     private void compare(String kind, String name, Accounts accounts, int left) {

@@ -2,10 +2,12 @@ package dev.lockstep.disk.sqlite;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.RelativePath;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A file that SQLite keeps beside a database.
@@ -43,9 +45,12 @@ public enum CompanionFile {
                 .map(one -> new Name(name.bytes().slice(0, name.bytes().size() - one.suffix.size())));
     }
 
-    /// Returns the names of a database's companions.
     public static List<Name> namesBeside(Name database) {
         return ALL.stream().flatMap(one -> one.beside(database).stream()).toList();
+    }
+
+    public static Stream<RelativePath> pathsBeside(RelativePath database) {
+        return namesBeside(database.name()).stream().map(database.parent()::child);
     }
 
     /// Returns the name of this companion of a database, or empty if the name would be too long.

@@ -44,6 +44,10 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
         return sizeBytes > 0 && sizeBytes % PageFile.BYTES_MIN == 0;
     }
 
+    public static boolean mayBeDatabase(Content content) {
+        return content instanceof Content.File file && isPossibleSize(file.sizeBytes());
+    }
+
     /// Returns whether a file that begins with these 18 or more bytes has SQLite's header, and consists of whole
     /// pages.
     public static boolean isImage(ByteBuffer header, long sizeBytes) {
@@ -75,7 +79,6 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
                         .toList());
     }
 
-    /// Returns the paths of the companions that exist.
     public List<RelativePath> companions() throws IOException {
         List<RelativePath> found = new ArrayList<>();
         for (CompanionFile one : CompanionFile.ALL) {

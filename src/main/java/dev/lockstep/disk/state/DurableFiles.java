@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -115,14 +116,21 @@ public class DurableFiles {
         }
     }
 
-    /// Adds the operation and the path to the message of an exception, because the JDK omits them for some
-    /// errors.
+    /// Adds the operation and the path to the message of an exception, because the JDK omits them for some errors.
     static IOException named(String operation, Path path, IOException failed) {
         String reason = String.valueOf(failed.getMessage());
         if (failed instanceof FileSystemException known) {
             reason = known.getReason() == null ? known.getClass().getSimpleName() : known.getReason();
         }
         return new IOException("cannot " + operation + " " + path + ": " + reason, failed);
+    }
+
+    /// Returns the entries whose names begin with `prefix`. A missing directory has no entries.
+    public static List<Path> list(Path directory, String prefix) throws IOException {
+        try (Stream<Path> all = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
+            return all.filter(one -> one.getFileName().toString().startsWith(prefix))
+                    .toList();
+        }
     }
 
     /// Removes a directory with everything in it, if it exists. The removal is not synced.

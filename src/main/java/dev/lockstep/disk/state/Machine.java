@@ -1,5 +1,6 @@
 package dev.lockstep.disk.state;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Escaped;
 import java.io.IOException;
@@ -24,10 +25,7 @@ public record Machine(Path proc, String fileNameEncoding) {
         return new Machine(Path.of("/proc"), System.getProperty("sun.jnu.encoding", "unknown"));
     }
 
-    /// Identifies a directory on this machine.
-    ///
-    /// @param device the device number of the directory's file system, which may change at a reboot
-    /// @param inode the inode number of the directory
+    /// Identifies a directory on this machine. The device number may change at a reboot.
     public record DirectoryId(String device, String inode) {}
 
     /// Returns an id that changes at every boot. Tests can override it with the system property [#BOOT_ID].
@@ -135,11 +133,7 @@ public record Machine(Path proc, String fileNameEncoding) {
     }
 
     private static Optional<String> line(Path file) {
-        try {
-            String text = Files.readString(file).strip();
-            return text.isEmpty() ? Optional.empty() : Optional.of(text);
-        } catch (IOException unknown) {
-            return Optional.empty();
-        }
+        return Optional.ofNullable(Io.orNull(() -> Files.readString(file).strip()))
+                .filter(text -> !text.isEmpty());
     }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.disk.state;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Escaped;
 import java.io.IOException;
@@ -38,23 +39,14 @@ public record Places(Path fstab) {
 
     /// Returns all bind mounts that `lockstep place` has added, or an empty list if fstab cannot be read.
     public List<Mount> all() {
-        try {
-            return lines().stream().flatMap(line -> mount(line).stream()).toList();
-        } catch (IOException unreadable) {
-            return List.of();
-        }
+        return Io.orElse(
+                () -> lines().stream().flatMap(line -> mount(line).stream()).toList(), List.of());
     }
 
     public List<Mount> of(Path folder) {
-        return all().stream().filter(place -> isIn(folder, place)).toList();
-    }
-
-    private static boolean isIn(Path folder, Mount place) {
-        try {
-            return Files.isSameFile(folder, place.folder());
-        } catch (IOException missing) {
-            return false;
-        }
+        return all().stream()
+                .filter(place -> Io.orElse(() -> Files.isSameFile(folder, place.folder()), false))
+                .toList();
     }
 
     /// Translates a path below a bind-mounted directory to the path of the same file in the folder. Any other

@@ -2,6 +2,7 @@ package dev.lockstep.disk.state;
 
 import dev.lockstep.base.model.Address;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.DirectoryStream;
@@ -31,7 +32,9 @@ public record PortHolder(Machine machine) {
     }
 
     private String inUse(PortPurpose purpose, Address address, IOException failure) {
-        if (String.valueOf(failure.getMessage()).contains("Cannot assign requested address")) {
+        try {
+            new ServerSocket(0, 0, InetAddress.getByName(address.host())).close();
+        } catch (IOException onEveryPort) {
             return address.host() + " is not an address of this machine: use an address that `ip address` shows"
                     + (purpose.equals(PortPurpose.RAFT)
                             ? ". Behind NAT, pass the public address to --advertise instead"
@@ -78,7 +81,6 @@ public record PortHolder(Machine machine) {
             }
         } catch (IOException foreign) {
             // The process belongs to another user or has just exited.
-            return false;
         }
         return false;
     }

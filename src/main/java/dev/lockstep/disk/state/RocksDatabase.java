@@ -1,5 +1,6 @@
 package dev.lockstep.disk.state;
 
+import dev.lockstep.base.text.Words;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -94,7 +95,7 @@ public final class RocksDatabase {
         long neededBytes = database.getLongProperty("rocksdb.total-sst-files-size")
                 + 2 * database.getLongProperty("rocksdb.cur-size-all-mem-tables");
         if (directory.toFile().getUsableSpace() < neededBytes) {
-            throw new IOException("compacting " + directory + " needs " + neededBytes + " bytes of free space");
+            throw new IOException("compacting " + directory + " needs " + Words.bytes(neededBytes) + " of free space");
         }
         // This also flushes the write-ahead log. By default, the files of the last level would be left as they are.
         try (CompactRangeOptions all = new CompactRangeOptions()

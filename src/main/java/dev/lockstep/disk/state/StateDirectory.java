@@ -1,6 +1,7 @@
 package dev.lockstep.disk.state;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -99,11 +100,7 @@ public final class StateDirectory implements AutoCloseable {
 
     /// Whether a process of this machine has locked this state directory. Does not take the lock.
     public static boolean isLocked(Path state, Machine machine) {
-        try {
-            return machine.lockHolder(machine.id(state)).isPresent();
-        } catch (IOException missing) {
-            return false;
-        }
+        return Io.orElse(() -> machine.lockHolder(machine.id(state)).isPresent(), false);
     }
 
     private void prepare() throws IOException {

@@ -32,8 +32,6 @@ public record Conflicts(Catalog catalog, Edits edits) {
         BOTH
     }
 
-    /// A request to resolve a conflict.
-    ///
     /// @param copyRevision the revision of the conflict copy that the user saw
     /// @param fileRevision the revision of the original file that the user saw; empty if that file did not exist
     public record Settlement(RelativePath copy, Revision copyRevision, Optional<Revision> fileRevision, Keep keep) {}
@@ -84,7 +82,6 @@ public record Conflicts(Catalog catalog, Edits edits) {
         return new Name(Bytes.wrap(latin.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
-    /// Returns the original entry of a conflict copy, or empty if no other entry has the original name.
     static Optional<Entry> original(Catalog.View view, Entry copy) {
         return Optional.ofNullable(view.child(copy.parent(), name(ConflictMark.wanted(copy.name()))))
                 .filter(entry -> !entry.id().equals(copy.id()));
@@ -92,8 +89,6 @@ public record Conflicts(Catalog catalog, Edits edits) {
 
     // --- resolving ---
 
-    /// Resolves a conflict.
-    ///
     /// @return [WriteResult.Stale] if the copy or the original file has changed since the user saw it
     public WriteResult settle(Settlement settlement, Duration timeout) throws IOException, InterruptedException {
         return edits.make(new Settling(settlement), timeout);
@@ -137,8 +132,7 @@ public record Conflicts(Catalog catalog, Edits edits) {
             List<Change.Expected> expected = new ArrayList<>();
             expected.add(new Change.Expected(copyPath, Optional.of(copy.id()), copy.revision()));
             if (!wanted.equals(request.copy())) {
-                expected.add(new Change.Expected(
-                        filePath, file.map(Entry::id), file.map(Entry::revision).orElse(Revision.NONE)));
+                expected.add(Edits.expected(filePath, file));
             }
             List<Change> changes = new ArrayList<>();
             result = wanted;

@@ -70,7 +70,7 @@ public record ContentPreparation(ContentSearch search, Edits edits) {
             }
         }
         while (!lacking.isEmpty()) {
-            Futures.tryAwait(edits.transfer().fetchTogether(PeerContents.takeGroup(lacking)), GROUP_PATIENCE)
+            Futures.tryAwait(search.transfer().fetchTogether(PeerContents.takeGroup(lacking)), GROUP_PATIENCE)
                     .ifPresentOrElse(found::putAll, lacking::clear);
         }
         return found;

@@ -1,5 +1,6 @@
 package dev.lockstep.history.edit;
 
+import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
@@ -18,7 +19,6 @@ import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.history.query.ReadPoint;
 import dev.lockstep.replication.replica.FolderReplica;
 import dev.lockstep.replication.transfer.ContentSearch;
-import dev.lockstep.replication.transfer.Transfer;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -34,53 +34,24 @@ import java.util.function.Function;
 ///
 /// Each request is turned into a proposal that is based on the current revisions in the catalog. If a concurrent
 /// change is committed first, the proposal is computed again. Thread-safe; the methods block.
-public final class Edits {
+///
+/// @param person the user name under which the journal records the changes; empty if unknown
+public record Edits(
+        Catalog catalog,
+        ReadPoint readPoint,
+
+        ContentSearch search,
+        ContentStore store,
+        FolderReplica replica,
+        LocalObstacles local,
+        String person) {
     private static final Duration RETRY = Duration.ofMillis(20);
     /// The maximum depth of a new path whose parent directories are missing. One commit creates all missing
     /// directories, and the total length of their paths is quadratic in the depth.
     private static final int NEW_NAMES_MAX = 256;
 
-    private final Catalog catalog;
-    private final ReadPoint readPoint;
-    private final Transfer transfer;
-    private final ContentSearch search;
-    private final ContentStore store;
-    private final FolderReplica replica;
-    private final LocalObstacles local;
-    private final String person;
-
-    public Edits(
-            Catalog catalog,
-            ReadPoint readPoint,
-            Transfer transfer,
-            ContentSearch search,
-            ContentStore store,
-            FolderReplica replica,
-            LocalObstacles local) {
-        this.catalog = catalog;
-        this.readPoint = readPoint;
-        this.transfer = transfer;
-        this.search = search;
-        this.store = store;
-        this.replica = replica;
-        this.local = local;
-        this.person = "";
-    }
-
-    private Edits(Edits original, String person) {
-        this.catalog = original.catalog;
-        this.readPoint = original.readPoint;
-        this.transfer = original.transfer;
-        this.search = original.search;
-        this.store = original.store;
-        this.replica = original.replica;
-        this.local = original.local;
-        this.person = person;
-    }
-
-    /// @param name the user name under which the journal records the changes
     public Edits by(String name) {
-        return new Edits(this, name);
+        return new Edits(catalog, readPoint, search, store, replica, local, name);
     }
 
     public FileWriter files() {
@@ -89,14 +60,6 @@ public final class Edits {
 
     public PathEdits paths() {
         return new PathEdits(this, local);
-    }
-
-    Transfer transfer() {
-        return transfer;
-    }
-
-    public ContentStore store() {
-        return store;
     }
 
     public Restorer restorer() {
@@ -111,8 +74,6 @@ public final class Edits {
         return new ContentPreparation(search, this);
     }
 
-    /// One change that a user has requested. The methods compute the proposal, prepare the file content and
-    /// interpret the outcome.
     interface Edit {
         /// @param view the current catalog, which is valid only during this call
         Intent plan(Catalog.View view);
@@ -125,7 +86,6 @@ public final class Edits {
         /// @param revision the revision of the first entry that was changed
         WriteResult done(Revision revision);
 
-        /// @return the final result, or empty if the proposal has to be computed and sent again
         default Optional<WriteResult> decided(Outcome outcome) {
             return switch (outcome) {
                 case Outcome.Accepted(EntryId _, Revision revision) -> Optional.of(done(revision));
@@ -136,7 +96,6 @@ public final class Edits {
     }
 
     sealed interface Intent {
-        /// @param paths the paths that the change affects
         record Propose(List<RelativePath> paths, Change change) implements Intent {}
 
         /// A preparatory change, such as the creation of parent directories, has to be committed first.
@@ -155,8 +114,7 @@ public final class Edits {
         return catalog.walk(reader);
     }
 
-    /// Performs a dry run of [#make]. Returns the proposal that would be sent, or the result if no proposal is
-    /// needed.
+    /// A dry run of [#make]. Returns the proposal that would be sent, or the result if none is needed.
     Intent planOnly(Edit edit) throws InterruptedException {
         return readPoint.linearizable().isEmpty()
                 ? new Intent.Settled(new WriteResult.NotInTime(false))
@@ -216,9 +174,9 @@ public final class Edits {
     ///     history
     boolean replicate(Content.File file, RelativePath path, long deadline) throws IOException, InterruptedException {
         try {
-            Futures.get(transfer.fetch(file, Optional.of(path)), Polling.left(deadline));
+            Futures.get(search.transfer().fetch(file, Optional.of(path)), Polling.left(deadline));
             CompletableFuture<Void> leased =
-                    replica.lease(file.digest(), () -> transfer.makeDurable(file, Optional.of(path)));
+                    replica.lease(file.digest(), () -> search.transfer().makeDurable(file, Optional.of(path)));
             try {
                 Futures.get(leased, Polling.left(deadline));
             } finally {
@@ -261,5 +219,15 @@ public final class Edits {
             steps.add(new EntryPath.Ancestor(parent, name));
         }
         return new EntryPath(steps, path.name());
+    }
+
+    static Change.Expected expected(EntryPath path, Optional<Entry> live) {
+        return new Change.Expected(
+                path, live.map(Entry::id), live.map(Entry::revision).orElse(Revision.NONE));
+    }
+
+    static Change.Put put(EntryPath path, Optional<Entry> live, Content content, Attributes attributes) {
+        Revision base = live.map(Entry::revision).orElse(Revision.NONE);
+        return new Change.Put(path, live.map(Entry::id), base, content, attributes);
     }
 }

@@ -33,7 +33,7 @@ public record Forgetter(Catalog catalog, ReadPoint readPoint, FolderReplica repl
         if (readPoint.linearizable().isEmpty()) {
             throw new IOException("no quorum; nothing was done");
         }
-        Entry top = catalog.read(view -> view.find(path))
+        Entry top = catalog.find(path)
                 .orElseThrow(() -> new IOException("there is no replicated file or directory at " + path));
         if (!replica.isIgnored(path, top.content().isDirectory())) {
             throw new IOException("no rule in .lockstepignore matches " + path
@@ -53,8 +53,6 @@ public record Forgetter(Catalog catalog, ReadPoint readPoint, FolderReplica repl
         return forgotten;
     }
 
-    /// @return a cursor over the entries at and below the path, or empty if no entry is left to remove from
-    ///     replication
     private Optional<ReleaseCursor> open(RelativePath path) {
         return catalog.read(
                 view -> rules(view).flatMap(_ -> view.find(path)).map(top -> new ReleaseCursor(top.id(), path)));

@@ -25,14 +25,11 @@ import java.util.function.Predicate;
 /// Carries out the API requests that rename or copy a file or directory, or that create or delete a directory.
 /// Thread-safe; the methods block.
 public record PathEdits(Edits edits, LocalObstacles local) {
-    /// The maximum number of entries whose deletions are proposed concurrently.
     private static final int DELETED_TOGETHER = 1_024;
 
     private static final Duration DECISION = Duration.ofSeconds(30);
 
     /// Moves a file, or a directory with all its contents, and creates missing parent directories.
-    ///
-    /// @param expected decides whether the current revision may be moved
     public WriteResult move(
             RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected, Duration timeout)
             throws IOException, InterruptedException {
@@ -41,8 +38,6 @@ public record PathEdits(Edits edits, LocalObstacles local) {
 
     /// Copies a file or symlink with its attributes, and creates missing parent directories. The copy of a
     /// directory is empty. No content is transferred to nodes that already have the original.
-    ///
-    /// @param expected decides whether the current revision may be copied
     public WriteResult copy(
             RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected, Duration timeout)
             throws IOException, InterruptedException {
@@ -113,7 +108,6 @@ public record PathEdits(Edits edits, LocalObstacles local) {
         }
     }
 
-    /// @return the first unsuccessful result, or [WriteResult.Done] if all deletions succeeded
     private WriteResult delete(List<RelativePath> paths, Fence fence) throws IOException, InterruptedException {
         List<Callable<WriteResult>> parts = new ArrayList<>();
         for (int start = 0; start < paths.size(); start += Change.Conditional.CHANGES_MAX) {
@@ -137,30 +131,23 @@ public record PathEdits(Edits edits, LocalObstacles local) {
             this.path = path;
         }
 
-        /// @return the reason why no entry can be created at the path, or empty if there is no obstacle
-        final Optional<String> obstacle(Catalog.View view, Content content) {
+        /// @return the refusal if no entry can be created at the path, or empty if there is no obstacle
+        final Optional<Edits.Intent> obstacle(Catalog.View view, Content content) {
             return path.isRoot() || view.find(path).isPresent()
-                    ? Optional.of((path.isRoot() ? "/" : path) + " is there already")
-                    : edits.obstacle(view, path, content.isDirectory());
+                    ? Optional.of(new Edits.Intent.Settled(new WriteResult.Exists(path)))
+                    : edits.obstacle(view, path, content.isDirectory()).map(Edits::refused);
         }
 
         final Edits.Intent create(Catalog.View view, Content content, Attributes attributes) {
-            Optional<String> obstacle = obstacle(view, content);
+            Optional<Edits.Intent> obstacle = obstacle(view, content);
             if (obstacle.isPresent()) {
-                return Edits.refused(obstacle.get());
+                return obstacle.get();
             }
             EntryPath entryPath = Edits.entryPath(view, path);
             Change create = new Change.Put(entryPath, Optional.empty(), Revision.NONE, content, attributes);
             return new Edits.Intent.Propose(
-                    List.of(path), new Change.Conditional(List.of(free(entryPath)), List.of(create)));
-        }
-
-        static Change.Expected free(EntryPath entryPath) {
-            return new Change.Expected(entryPath, Optional.empty(), Revision.NONE);
-        }
-
-        static Change.Expected asNow(EntryPath entryPath, Entry entry) {
-            return new Change.Expected(entryPath, Optional.of(entry.id()), entry.revision());
+                    List.of(path),
+                    new Change.Conditional(List.of(Edits.expected(entryPath, Optional.empty())), List.of(create)));
         }
 
         @Override
@@ -169,7 +156,6 @@ public record PathEdits(Edits edits, LocalObstacles local) {
         }
     }
 
-    /// The base class of the edits that copy or move an existing entry to a new path.
     private abstract class Derivation extends PathEdit {
         final RelativePath from;
         private final Predicate<Optional<Revision>> expected;
@@ -226,16 +212,20 @@ public record PathEdits(Edits edits, LocalObstacles local) {
 
         @Override
         Edits.Intent plan(Catalog.View view, Entry entry) {
-            Optional<String> obstacle = obstacle(view, entry.content()).or(() -> local.toMoving(from));
+            Optional<Edits.Intent> obstacle = obstacle(view, entry.content())
+                    .or(() -> local.toMoving(from).map(Edits::refused));
             if (obstacle.isPresent()) {
-                return Edits.refused(obstacle.get());
+                return obstacle.get();
             }
             EntryPath entryPath = Edits.entryPath(view, path);
             Change move = new Change.Move(List.of(new Change.Relocation(entry.id(), entryPath)));
             return new Edits.Intent.Propose(
                     List.of(from, path),
                     new Change.Conditional(
-                            List.of(asNow(Edits.entryPath(view, from), entry), free(entryPath)), List.of(move)));
+                            List.of(
+                                    Edits.expected(Edits.entryPath(view, from), Optional.of(entry)),
+                                    Edits.expected(entryPath, Optional.empty())),
+                            List.of(move)));
         }
     }
 
@@ -253,7 +243,6 @@ public record PathEdits(Edits edits, LocalObstacles local) {
         }
     }
 
-    /// The conditions for deleting a directory. The components are the parameters of [#deleteDirectory].
     private record Fence(RelativePath directory, Predicate<Optional<Revision>> expected, long until) {}
 
     /// Deletes files, symlinks and empty directories. Directories that still have children are skipped.
@@ -286,7 +275,7 @@ public record PathEdits(Edits edits, LocalObstacles local) {
                 }
                 EntryPath entryPath = Edits.entryPath(view, each);
                 affected.add(each);
-                expected.add(asNow(entryPath, entry));
+                expected.add(Edits.expected(entryPath, Optional.of(entry)));
                 changes.add(new Change.Delete(entry.id(), entry.revision(), entryPath));
             }
             return changes.isEmpty()

@@ -14,6 +14,7 @@ import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -68,13 +69,15 @@ public record Restorer(Catalog catalog, Edits edits) {
 
         @Override
         Edits.Intent plan(Catalog.View view, EntryPath entryPath, Optional<Entry> live) {
-            Optional<HistoryRecord.State> state = revision.map(asked -> view.history(path, asked))
-                    .orElseGet(() -> view.versions(path).previous())
-                    .flatMap(HistoryRecord::state);
+            Optional<HistoryRecord> version = revision.map(asked -> view.history(path, asked))
+                    .orElseGet(() -> view.versions(path).previous());
+            Optional<HistoryRecord.State> state = version.flatMap(HistoryRecord::state);
             if (state.isEmpty()) {
                 return not(new WriteResult.Missing(unknown(path, live, revision)));
             }
-            Optional<String> obstacle = live.isEmpty() ? edits.obstacle(view, path, false) : Optional.empty();
+            Optional<String> obstacle = edits.replica()
+                    .obstacleToRestoring(path, one -> outlasting(view, one, version.orElseThrow()))
+                    .or(() -> live.isEmpty() ? edits.obstacle(view, path, false) : Optional.empty());
             if (obstacle.isPresent()) {
                 return Edits.refused(obstacle.get());
             }
@@ -83,10 +86,9 @@ public record Restorer(Catalog catalog, Edits edits) {
                 return above.get();
             }
             Attributes old = permissions.of(state.get(), live);
-            Change.Put put = new Change.Put(
+            Change.Put put = Edits.put(
                     entryPath,
-                    live.map(Entry::id),
-                    live.map(Entry::revision).orElse(Revision.NONE),
+                    live,
                     state.get().content(),
                     live.map(entry -> old.restoredOver(entry.attributes())).orElse(old));
             chosen = state.get();
@@ -94,16 +96,9 @@ public record Restorer(Catalog catalog, Edits edits) {
             return new Edits.Intent.Propose(List.of(path), put);
         }
 
-        private HistoryRecord.State planned() {
-            if (chosen == null) {
-                throw new IllegalStateException("the restore has not been planned yet");
-            }
-            return chosen;
-        }
-
         @Override
         public Prepared prepare(long deadline) throws IOException, InterruptedException {
-            if (isThere || !(planned().content() instanceof Content.File file)) {
+            if (isThere || !(Objects.requireNonNull(chosen).content() instanceof Content.File file)) {
                 return Prepared.nothing();
             }
             if (!file.equals(preparedContent)) {
@@ -115,7 +110,8 @@ public record Restorer(Catalog catalog, Edits edits) {
 
         @Override
         public WriteResult done(Revision now) {
-            return new WriteResult.Restored(path, now, planned().contentRevision());
+            return new WriteResult.Restored(
+                    path, now, Objects.requireNonNull(chosen).contentRevision());
         }
 
         @Override
@@ -124,12 +120,23 @@ public record Restorer(Catalog catalog, Edits edits) {
                 case Outcome.Copied(EntryId copy, Revision _) ->
                     Optional.of(new WriteResult.Refused(
                             path + " was changed during the restore, so the old revision was saved as "
-                                    + catalog.<@Nullable RelativePath>read(view -> view.path(copy))));
+                                    + catalog.path(copy)));
                 case Outcome.Overruled(String reason) ->
                     Optional.of(new WriteResult.Refused("a concurrent change prevented the restore: " + reason));
                 case Outcome.Accepted _, Outcome.Refused _ -> super.decided(outcome);
             };
         }
+    }
+
+    /// Returns the contents of a path from the end of a version onwards, or none if that version is an image.
+    private static List<Content> outlasting(Catalog.View view, RelativePath path, HistoryRecord version) {
+        long end = version.superseded().map(next -> next.by().logIndex()).orElse(Long.MAX_VALUE);
+        return view.history(path, Integer.MAX_VALUE).stream()
+                .filter(one -> !version.isDatabase() && !one.isLoser())
+                .filter(one ->
+                        one.isCurrent() || one.superseded().orElseThrow().by().logIndex() >= end)
+                .flatMap(one -> one.state().map(HistoryRecord.State::content).stream())
+                .toList();
     }
 
     private static String unknown(RelativePath path, Optional<Entry> live, Optional<Revision> revision) {

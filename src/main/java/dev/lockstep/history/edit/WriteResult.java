@@ -10,14 +10,15 @@ public sealed interface WriteResult {
     /// @param isNew whether the path did not exist before the request
     record Done(RelativePath path, Optional<Revision> revision, boolean isNew) implements WriteResult {}
 
-    /// @param revision the new revision of the file
-    /// @param from the old revision that was restored
     record Restored(RelativePath path, Revision revision, Revision from) implements WriteResult {}
 
     /// The path does not have the expected revision, so nothing was changed.
     ///
     /// @param current the actual revision; empty if the file does not exist
     record Stale(RelativePath path, Optional<Revision> current) implements WriteResult {}
+
+    /// The path at which an entry was to be created is in use.
+    record Exists(RelativePath path) implements WriteResult {}
 
     record Missing(String reason) implements WriteResult {}
 
@@ -27,7 +28,6 @@ public sealed interface WriteResult {
     /// The request was refused, and the path was not changed.
     record Refused(String reason) implements WriteResult {}
 
-    /// This node's disk is full.
     record DiskFull() implements WriteResult {}
 
     /// The cluster did not commit or reject the change before the timeout.

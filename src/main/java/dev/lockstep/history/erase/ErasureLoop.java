@@ -1,6 +1,7 @@
 package dev.lockstep.history.erase;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.failure.Causes;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.ErasureProgress;
 import dev.lockstep.disk.content.CopyLeases;
@@ -104,7 +105,9 @@ public final class ErasureLoop {
             }
             return hasProgressed;
         } catch (IOException failure) {
-            log.atWarn().addKeyValue("cause", failure.toString()).log("removing erased versions failed; trying again");
+            log.atWarn()
+                    .addKeyValue("cause", Causes.message(failure))
+                    .log("removing erased versions failed; trying again");
             return false;
         }
     }

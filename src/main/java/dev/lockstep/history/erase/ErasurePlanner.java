@@ -31,9 +31,8 @@ final class ErasurePlanner {
     /// each save through a temporary file creates a new entry.
     private final SpillingSet<Long> files;
 
-    /// The checksums of the file versions that have been counted, each computed from the entry id and the
-    /// content. This set prevents double counting, because most versions appear both in the history and in the
-    /// journal.
+    /// The checksums (of entry id and content) of the versions that have been counted. Most versions appear both
+    /// in the history and in the journal, and would otherwise be counted twice.
     private final SpillingSet<Long> versions;
 
     private final SpillingSet<Long> contents;
@@ -59,7 +58,17 @@ final class ErasurePlanner {
         OtherReleases releases = new OtherReleases(view, target.path());
         forEachOldVersion(true, this::count);
         view.forEachEntry(entry -> {
-            current += !entry.content().isDirectory() && selection.isAtPath(entry) ? 1 : 0;
+            if (!entry.content().isDirectory() && selection.isAtPath(entry)) {
+                current++;
+                // The write-ahead log of an open database still has the pages of its recent versions.
+                if (target.untilIndex() == target.plannedIndex()
+                        && view.latest(entry)
+                                .filter(HistoryRecord::isDatabaseInUse)
+                                .isPresent()) {
+                    throw new IllegalArgumentException("the database " + view.path(entry.id())
+                            + " is in use; stop its application, wait ten seconds, and try again");
+                }
+            }
             noteIfShared(entry.content(), () -> path(entry.id(), Optional.empty()));
             releases.consider(() -> path(entry.id(), Optional.empty()));
         });

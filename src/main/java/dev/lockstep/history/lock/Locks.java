@@ -16,7 +16,6 @@ import dev.lockstep.history.query.LogProgress;
 import dev.lockstep.history.query.ReadPoint;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -26,7 +25,14 @@ import org.slf4j.LoggerFactory;
 
 /// Serves the requests for cluster locks on one node. It reads the catalog, lets [LockLeases] decide, and proposes
 /// the resulting commands. Thread-safe; the methods block.
-public final class Locks {
+public record Locks(
+        Catalog catalog,
+        Consensus consensus,
+        LogProgress progress,
+        LockHandover files,
+        Members members,
+        PeerQuestions questions,
+        LockLeases leases) {
     public static final Duration SWEEP_EVERY = Duration.ofSeconds(2);
 
     private static final Duration SWAP_TIMEOUT = Duration.ofSeconds(4);
@@ -36,42 +42,11 @@ public final class Locks {
 
     private static final Logger log = LoggerFactory.getLogger(Locks.class);
 
-    private final NodeId self;
-    private final Catalog catalog;
-    private final Consensus consensus;
-    private final LogProgress progress;
-    private final LockHandover files;
-    private final Members members;
-    private final PeerQuestions questions;
-    private final LockLeases leases;
-
     /// Thrown if no majority of the nodes answers. The request may be repeated.
     public static final class NoQuorum extends IOException {
         private NoQuorum() {
             super("no majority of the nodes answers");
         }
-    }
-
-    public Locks(
-            NodeId self,
-            Catalog catalog,
-            Consensus consensus,
-            LogProgress progress,
-            LockHandover files,
-            Members members,
-            PeerQuestions questions) {
-        this.self = self;
-        this.catalog = catalog;
-        this.consensus = consensus;
-        this.progress = progress;
-        this.files = files;
-        this.members = members;
-        this.questions = questions;
-        this.leases = new LockLeases(self, System::nanoTime, InstantSource.system());
-    }
-
-    public LockHandover files() {
-        return files;
     }
 
     /// Returns the holders according to this node's catalog, which may be out of date.
@@ -127,9 +102,6 @@ public final class Locks {
         }
     }
 
-    /// Records that the holder of a lock runs its job.
-    ///
-    /// @throws IOException if the sender does not hold the lock
     public void record(RelativePath path, String id, long coveredIndex) throws IOException, InterruptedException {
         catchUp();
         while (true) {
@@ -166,6 +138,7 @@ public final class Locks {
 
     /// Challenges and releases the locks of holders that have stopped renewing their leases.
     public void sweep() throws InterruptedException {
+        NodeId self = files.barrier().self();
         Predicate<NodeId> isGone = node -> self.equals(consensus.status().leader())
                 && members.all().stream().noneMatch(member -> member.node().equals(node));
         try {

@@ -20,7 +20,6 @@ import dev.lockstep.replication.transfer.ContentSearch;
 import dev.lockstep.replication.transfer.Holders;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -121,13 +120,11 @@ public final class FolderHistory {
     }
 
     private static List<Digest> digests(List<HistoryRecord> lines) {
-        List<Digest> digests = new ArrayList<>();
-        for (HistoryRecord line : lines) {
-            if (line.state().isPresent() && line.state().get().content() instanceof Content.File file) {
-                digests.add(file.digest());
-            }
-        }
-        return digests;
+        return lines.stream()
+                .flatMap(line -> line.state().stream())
+                .flatMap(state ->
+                        state.content() instanceof Content.File file ? Stream.of(file.digest()) : Stream.empty())
+                .toList();
     }
 
     private static PathHistory.Line line(
@@ -139,7 +136,7 @@ public final class FolderHistory {
         boolean isMove = !line.what().isEnd() && !line.what().isLoser();
         return new PathHistory.Line(
                 line.revision().toString(),
-                what(line.what()),
+                line.what().name().toLowerCase(Locale.ROOT).replace('_', ' '),
                 line.by().node().value(),
                 time(line.by().clockMillis()),
                 content == null ? null : type(content),
@@ -157,10 +154,6 @@ public final class FolderHistory {
                 digest == null ? List.of() : names(holders.of(digest)),
                 digest != null && holders.isGone(digest),
                 line.isUnfinished());
-    }
-
-    private static String what(HistoryRecord.What what) {
-        return what.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
     public static @Nullable String time(long clockMillis) {
@@ -197,9 +190,6 @@ public final class FolderHistory {
 
     // --- file contents ---
 
-    /// Finds a revision of a file or symlink.
-    ///
-    /// @param revision the revision to find; empty for the current revision
     public ReadResult<FileRevision> find(RelativePath path, Optional<Revision> revision, boolean isLocal)
             throws InterruptedException {
         if (readPoint.index(isLocal).isEmpty()) {
@@ -291,7 +281,6 @@ public final class FolderHistory {
         return new HistoryRecord.State(entry.content(), entry.attributes(), entry.revision(), Provenance.NONE);
     }
 
-    /// Reads the tree as it was at an earlier log index.
     private <T> ReadResult<T> then(long at, boolean isLocal, Function<Catalog.View, ReadResult<T>> reader)
             throws InterruptedException {
         if (readPoint.index(isLocal).isEmpty()) {
@@ -326,8 +315,6 @@ public final class FolderHistory {
 
     // --- list ---
 
-    /// Selects one page of a long listing.
-    ///
     /// @param after the last name of the previous page; empty for the first page
     /// @param limit the maximum number of entries, up to [#ENTRIES_MAX]
     public record Excerpt(Optional<Name> after, int limit) {}
@@ -352,7 +339,6 @@ public final class FolderHistory {
         });
     }
 
-    /// Lists the entries of a directory, or a single file, as of an earlier log index.
     public ReadResult<Listing> list(RelativePath path, Excerpt excerpt, long at, boolean isLocal)
             throws InterruptedException {
         return then(at, isLocal, view -> {
@@ -395,7 +381,6 @@ public final class FolderHistory {
                 by.node().value());
     }
 
-    /// Returns the newest deletions below a directory from this node's catalog, see [Deletions].
     public ReadResult.Found<List<Deletions.Deletion>> deletions(
             RelativePath directory, int limit, Predicate<RelativePath> isShown) {
         try (Workspace.Scope scope = workspace.scope()) {

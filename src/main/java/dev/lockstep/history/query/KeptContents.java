@@ -1,9 +1,9 @@
 package dev.lockstep.history.query;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.replication.transfer.ContentSearch;
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,19 +16,13 @@ public record KeptContents(ContentStore store, ContentSearch search) implements 
     public Set<Digest> apply(List<Digest> contents) {
         Set<Digest> kept = new HashSet<>();
         try (var _ = store.stay()) {
-            contents.stream().filter(this::isHere).forEach(kept::add);
+            contents.stream()
+                    .filter(content -> Io.orElse(() -> store.isStored(content), false))
+                    .forEach(kept::add);
         }
         List<Digest> others =
                 contents.stream().filter(content -> !kept.contains(content)).toList();
         kept.addAll(search.holders(others, false).byContent().keySet());
         return kept;
-    }
-
-    private boolean isHere(Digest content) {
-        try {
-            return store.isStored(content);
-        } catch (IOException unreadable) {
-            return false;
-        }
     }
 }

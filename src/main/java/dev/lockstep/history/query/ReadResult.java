@@ -1,10 +1,10 @@
 package dev.lockstep.history.query;
 
+import dev.lockstep.base.failure.Io;
 import java.io.IOException;
 
 /// The result of reading the catalog.
 public sealed interface ReadResult<T> {
-    /// @param index the log index at which the value was read
     record Found<T>(long index, T value) implements ReadResult<T> {}
 
     record Missing<T>(String reason) implements ReadResult<T> {}
@@ -18,16 +18,9 @@ public sealed interface ReadResult<T> {
 
     record NoQuorum<T>() implements ReadResult<T> {}
 
-    /// A function that turns a found value into another result, which may be a failure.
-    @FunctionalInterface
-    interface Continuation<T, R> {
-        ReadResult<R> of(T value) throws IOException;
-    }
-
-    /// Applies the function `step` to the value if this result is [Found]. A failure is returned unchanged.
-    default <R> ReadResult<R> then(Continuation<T, R> step) throws IOException {
+    default <R> ReadResult<R> then(Io.Function<T, ReadResult<R>> step) throws IOException {
         return switch (this) {
-            case Found<T>(long _, T value) -> step.of(value);
+            case Found<T>(long _, T value) -> step.apply(value);
             case Missing<T>(String reason) -> new Missing<>(reason);
             case Gone<T>(String reason) -> new Gone<>(reason);
             case Unfit<T>(String reason) -> new Unfit<>(reason);

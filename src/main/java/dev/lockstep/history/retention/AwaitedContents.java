@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Finds the file contents that this node still has to write to its folder, by comparing the catalog with the
 /// folder index. The comparison uses bounded memory, and does not run on the control loop. Thread-safe.
@@ -60,10 +59,8 @@ record AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<Comple
         return awaited;
     }
 
-    /// Returns whether the entry `id`, which [#among] has returned, still has to be written to the folder with
-    /// this file content.
     boolean isAwaitedBy(Digest content, EntryId id) {
-        Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(id));
+        Entry entry = catalog.entry(id);
         return entry != null
                 && entry.content() instanceof Content.File file
                 && file.digest().equals(content)

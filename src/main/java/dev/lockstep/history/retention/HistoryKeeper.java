@@ -1,5 +1,6 @@
 package dev.lockstep.history.retention;
 
+import dev.lockstep.base.failure.Causes;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Retention;
 import dev.lockstep.disk.content.space.AvailableSpace;
@@ -19,14 +20,11 @@ import org.slf4j.LoggerFactory;
 /// [Redundancy], which copies under-replicated contents. Only one thread may call [#round] and [#work].
 public final class HistoryKeeper {
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    /// The pause between two calls of [#work] while more work is waiting, for example after a start. The pause is
-    /// short so that checking a long history does not take minutes.
+    /// The pause while more work is waiting. It is short, so that checking a long history does not take minutes.
     private static final Duration BEHIND_PAUSE = Duration.ofMillis(50);
-    /// The pause between two calls of [#work] while another thread is waiting for an up-to-date count of the
-    /// under-replicated file contents ([HolderCount]).
+    /// The pause while another thread is waiting for an up-to-date [HolderCount].
     private static final Duration AWAITED_PAUSE = Duration.ofMillis(250);
-    /// The maximum wait for the next commit. Pruning has to run even without commits, because other programs may
-    /// fill the disk.
+    /// Pruning has to run even without commits, because other programs may fill the disk.
     private static final Duration REST_MAX = Duration.ofSeconds(10);
 
     private static final Duration PRUNE_EVERY = Duration.ofMinutes(1);
@@ -110,10 +108,6 @@ public final class HistoryKeeper {
         return Optional.of(redundancy.isOutdated() && pause.equals(PAUSE) ? AWAITED_PAUSE : pause);
     }
 
-    /// Prunes old file versions if pruning is due. Then counts the under-replicated file contents, and copies
-    /// them from other nodes.
-    ///
-    /// @return how long to wait before the next call
     public Duration work() throws InterruptedException {
         try {
             boolean hasFreeSpaceDoubled = pruner.hasFreeSpaceDoubled();
@@ -125,7 +119,7 @@ public final class HistoryKeeper {
             }
             return redundancy.round() ? BEHIND_PAUSE : PAUSE;
         } catch (IOException failure) {
-            log.atWarn().addKeyValue("cause", failure.toString()).log("could not copy or prune old file versions");
+            log.atWarn().addKeyValue("cause", Causes.message(failure)).log("could not copy or prune old file versions");
             pruneAtNanos = parts.clock().getAsLong() + PRUNE_EVERY.toNanos();
             return PAUSE;
         }

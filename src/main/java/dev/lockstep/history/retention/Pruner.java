@@ -47,8 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// A file content that this node still has to write to its folder is never removed. The content of a pending
 /// proposal is not affected either, because such a content remains in the staging directory ([StagedSweep]).
 final class Pruner implements AvailableSpace.Reclaimer {
-    /// A file version is kept for at least this long after it enters the history, unless the disk is short of
-    /// space.
+    /// A version stays in the history for at least this long, unless the disk is short of space.
     private static final Duration FRESH = Duration.ofMinutes(1);
     /// The maximum time by which file timestamps may lag behind the clock.
     private static final Duration TICK = Duration.ofSeconds(1);
@@ -69,17 +68,14 @@ final class Pruner implements AvailableSpace.Reclaimer {
     private final DatabaseNotes databases;
     private final PrunedVersions pruned;
     private final Supplier<Retention> configured;
-    private final AwaitedContents awaited;
-    private final OtherHolders otherHolders;
-    private final BooleanSupplier isSyncingFailing;
+    private final Holds holds;
     private final InstantSource clock;
     private final LongFunction<Duration> age;
     private volatile Last last;
 
     @FunctionalInterface
     interface OtherHolders {
-        /// @return those of the given file contents that this server must keep, because no other server is
-        ///     guaranteed to keep them
+        /// @return the contents that this server must keep, because no other server is guaranteed to keep them
         Set<Digest> keptHere(List<Digest> contents);
     }
 
@@ -96,7 +92,6 @@ final class Pruner implements AvailableSpace.Reclaimer {
     ///     is [Long#MAX_VALUE] if nothing was kept, and [RetentionRank#NONE] if nothing had to be pruned yet
     private record Last(Use use, Retention bounds, AvailableSpace room, long leastWorth) {}
 
-    /// The number of old file contents and their disk usage.
     private record Use(long count, long bytes) {
         Use with(long diskBytes) {
             return new Use(count + 1, bytes + diskBytes);
@@ -132,9 +127,7 @@ final class Pruner implements AvailableSpace.Reclaimer {
         this.databases = index.databases();
         this.pruned = new PrunedVersions(index.historyNotes());
         this.configured = configured;
-        this.awaited = holds.awaited();
-        this.otherHolders = holds.otherHolders();
-        this.isSyncingFailing = holds.isSyncingFailing();
+        this.holds = holds;
         this.clock = clock;
         this.age = age;
         this.last = new Last(new Use(0, 0), configured.get(), new AvailableSpace(0, 0, 0), RetentionRank.NONE);
@@ -157,8 +150,7 @@ final class Pruner implements AvailableSpace.Reclaimer {
         return catalog.read(view -> pruned.reach(view, clock.millis(), this::isTooOld));
     }
 
-    /// Returns whether a version has exceeded `history-age`, given the time at which the version was superseded
-    /// (in milliseconds since 1970).
+    /// @param millis when the version was superseded, in milliseconds since 1970
     boolean isTooOld(long millis) {
         return millis != 0
                 && age.apply(TimeUnit.MILLISECONDS.toNanos(millis))
@@ -182,12 +174,11 @@ final class Pruner implements AvailableSpace.Reclaimer {
         return now.bytes() / 2 > before.bytes() || now.files() / 2 > before.files();
     }
 
-    /// Prunes the history once, and tries to make `bytes` of free space available. For periodic pruning, `bytes`
-    /// is 0.
+    /// Prunes the history once. For periodic pruning, `bytes` is 0.
     @Override
     public boolean reclaimSpace(long bytes) throws IOException {
         try (Workspace.Scope scope = workspace.scope()) {
-            return awaited.awaitCatalog()
+            return holds.awaited().awaitCatalog()
                     && (new Pass(scope).run(bytes) || store.room().bytes() >= bytes);
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
@@ -216,7 +207,6 @@ final class Pruner implements AvailableSpace.Reclaimer {
         boolean visit(Evictable candidate) throws IOException;
     }
 
-    /// One pruning pass over all old file contents.
     private final class Pass {
         private final Retention retention = configured.get();
         private final long begunNanos = TimeUnit.MILLISECONDS.toNanos(clock.millis());
@@ -235,17 +225,15 @@ final class Pruner implements AvailableSpace.Reclaimer {
             this.scope = scope;
         }
 
-        /// @param wantedBytes the space that should be free afterwards, in addition to the space that is
-        ///     always kept free
+        /// @param wantedBytes the space that should be free afterwards, in addition to the usual reserve
         /// @return whether any file content was pruned
         boolean run(long wantedBytes) throws IOException {
-            // This method computes four sets of history limits:
             // - `allowed`: the configured limits, plus the size of the folder.
             // - `kept`: the same as `allowed`, but unlimited while fsync fails.
             // - `fitting`: the limits that the free disk space imposes.
             // - `bounds`: the stricter of `allowed` and `fitting`. It restricts copying from other nodes.
             synchronized (Pruner.this) {
-                boolean keepsAll = isSyncingFailing.getAsBoolean();
+                boolean keepsAll = holds.isSyncingFailing().getAsBoolean();
                 removeOlderThan(keepsAll ? EVERYTHING.age() : retention.age());
                 if (!keepsAll && !databases.all().isEmpty()) {
                     removeThinnedImages();
@@ -329,7 +317,7 @@ final class Pruner implements AvailableSpace.Reclaimer {
                         .limit(ASKED_AT_ONCE)
                         .map(other -> other.content().digest())
                         .toList();
-                Set<Digest> kept = otherHolders.keptHere(next);
+                Set<Digest> kept = holds.otherHolders().keptHere(next);
                 lastCopies.clear();
                 next.forEach(other -> lastCopies.put(other, kept.contains(other)));
             }
@@ -354,8 +342,7 @@ final class Pruner implements AvailableSpace.Reclaimer {
             return true;
         }
 
-        /// Visits the chosen file contents in pruning order, skipping contents that still have to be written
-        /// to the folder.
+        /// Visits the chosen contents in pruning order, except those that still have to be written to the folder.
         private void inOrder(
                 Predicate<OldContent> isChosen, Function<OldContent, Evictable> ranking, EvictableVisitor visitor)
                 throws IOException {
@@ -365,8 +352,6 @@ final class Pruner implements AvailableSpace.Reclaimer {
             } while (after != null);
         }
 
-        /// Reads the history directory to find the next batch of candidates for pruning. This also recomputes
-        /// [#use].
         private List<Evictable> partAfter(
                 @Nullable Evictable after, Predicate<OldContent> isChosen, Function<OldContent, Evictable> ranking)
                 throws IOException {
@@ -384,8 +369,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
         /// @return the last candidate of this batch if another batch has to be visited; otherwise null
         private @Nullable Evictable visit(List<Evictable> part, EvictableVisitor visitor) throws IOException {
-            Set<Digest> needed = awaited.among(
-                            part.stream().map(one -> one.content().digest()).collect(Collectors.toSet()))
+            Set<Digest> needed = holds.awaited()
+                    .among(part.stream().map(one -> one.content().digest()).collect(Collectors.toSet()))
                     .keySet();
             visited = part;
             for (Evictable one : part) {
@@ -419,8 +404,7 @@ final class Pruner implements AvailableSpace.Reclaimer {
         /// because a commit that has not reached the catalog yet may need the content.
         private boolean isEvictable(OldContent one) {
             Duration since = age(one);
-            // The file content may have just been moved from the staging directory to the history. A pending
-            // proposal may then still rely on this node's copy.
+            // A pending proposal may rely on a content that has just been moved out of the staging directory.
             boolean mayBeProposed = !one.wasPlaced() && since.compareTo(FRESH) <= 0;
             return !mayBeProposed && since.compareTo(TICK) > 0;
         }

@@ -5,14 +5,10 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Proposal;
-import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.Session;
-import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.CopyLeases;
-import dev.lockstep.replication.replica.FolderReplica;
-import dev.lockstep.replication.transfer.ContentSearch;
 import dev.lockstep.replication.transfer.Holders;
 import java.io.IOException;
 import java.time.Duration;
@@ -51,35 +47,26 @@ public final class StagedSweep {
     /// The number of rounds (ten minutes) for which a partial download is kept although no member needs it. A
     /// restarted sender has to read a large file again before it can resume the transfer.
     private static final int BEGUN_ROUNDS = 40;
-    /// The number of cleanup rounds (one hour) for which a file content remains in the staging directory because
-    /// an unreachable node may need it.
+    /// A content remains staged for this many rounds (one hour) if an unreachable node may need it.
     private static final int UNANSWERED_ROUNDS = 240;
 
-    /// The maximum number of file contents in the staging directory that one cleanup round examines. Later rounds
-    /// examine the rest.
+    /// One round examines at most this many staged contents, and later rounds examine the rest.
     private static final int CONTENTS_MAX = 10_000;
     private static final Logger log = LoggerFactory.getLogger(StagedSweep.class);
 
-    private final NodeId self;
-    private final Catalog catalog;
-    private final ContentStore store;
-    private final ContentSearch search;
-    private final FolderReplica replica;
+    private final Redundancy.Sources parts;
     private final AwaitedContents awaited;
     private final Log cluster;
     private final CopyLeases.Observer leases;
-    /// Maps each unneeded file content in the staging directory to the number of consecutive cleanup rounds in
-    /// which no member has needed it.
+    /// Maps each unneeded staged content to the number of consecutive rounds in which no member has claimed it.
     private Map<Digest, Idle> idle = Map.of();
-    /// Maps a file content in the staging directory to a catalog entry that still has to be written to the folder
-    /// with that content. This cache avoids repeated searches of the catalog.
+    /// Maps a staged content to an entry that still needs it in the folder, to avoid searching the catalog again.
     private final Map<Digest, EntryId> needed = new HashMap<>();
     /// The commit index, read just after the members last reported which file contents they need. A member stops
     /// reporting a file content once its change is committed. This index is high enough to include those commits.
     private CompletableFuture<Long> committed = new CompletableFuture<>();
 
-    /// The members that did not answer in the most recent cleanup round. `silentBefore` is the same for the
-    /// previous round.
+    /// The members that did not answer in the latest round. `silentBefore` has those of the round before.
     private Set<NodeId> silent = Set.of();
     private Set<NodeId> silentBefore = Set.of();
 
@@ -92,14 +79,10 @@ public final class StagedSweep {
     }
 
     public StagedSweep(Redundancy.Sources parts, Log cluster) {
-        this.self = parts.self();
-        this.catalog = parts.catalog();
-        this.store = parts.store();
-        this.search = parts.search();
-        this.replica = parts.replica();
+        this.parts = parts;
         this.awaited = AwaitedContents.of(parts);
         this.cluster = cluster;
-        this.leases = store.leases().newObserver();
+        this.leases = parts.store().leases().newObserver();
     }
 
     /// Runs one cleanup round, and logs a failure instead of throwing it. Call this at the interval [#ROUND].
@@ -114,12 +97,12 @@ public final class StagedSweep {
     }
 
     private void round() throws IOException, InterruptedException {
-        List<Digest> staged = store.files().someStaged(CONTENTS_MAX);
-        List<Digest> begun = store.partialDownloads().list();
+        List<Digest> staged = parts.store().files().someStaged(CONTENTS_MAX);
+        List<Digest> begun = parts.store().partialDownloads().list();
         SortedSet<Digest> unneeded = new TreeSet<>(staged);
         unneeded.addAll(begun);
         boolean isCaughtUp =
-                committed.state() == Future.State.SUCCESS && replica.handledIndex() >= committed.resultNow();
+                committed.state() == Future.State.SUCCESS && parts.replica().handledIndex() >= committed.resultNow();
         needed.entrySet()
                 .removeIf(
                         one -> !unneeded.contains(one.getKey()) || !awaited.isAwaitedBy(one.getKey(), one.getValue()));
@@ -161,26 +144,25 @@ public final class StagedSweep {
                 staged.stream().filter(content -> !needed.containsKey(content)).toList();
         // Pending proposals rely only on file contents that are stored on voters. A non-voting node can
         // therefore remove its copy without first revoking the sessions of unreachable members.
-        if (unneeded.isEmpty() || unfenced.isEmpty() || !search.isVoter(self)) {
+        if (unneeded.isEmpty() || unfenced.isEmpty() || !parts.search().isVoter(parts.self())) {
             for (Digest content : unneeded) {
-                leases.end(content, () -> store.staged().moveToHistory(content));
+                leases.end(content, () -> parts.store().staged().moveToHistory(content));
             }
         } else {
             unfenced.stream().filter(silent::contains).forEach(this::revoke);
         }
         for (Digest content : begun) {
             if (!needed.containsKey(content)) {
-                store.partialDownloads().drop(content);
+                parts.store().partialDownloads().drop(content);
             }
         }
     }
 
     private Session session(NodeId node) {
-        return catalog.read(view -> view.session(node));
+        return parts.catalog().read(view -> view.session(node));
     }
 
-    /// Proposes to revoke the client session of a node, without waiting for the commit. A later call of
-    /// [#tryRound] reads the result from the catalog.
+    /// Does not wait for the commit. A later call of [#tryRound] reads the result from the catalog.
     private void revoke(NodeId node) {
         Session open = session(node);
         if (open.isRevocable()) {
@@ -191,8 +173,8 @@ public final class StagedSweep {
 
     private void age(Set<Digest> unneeded) {
         Set<Digest> unrenewed = leases.observe(unneeded);
-        Holders answers = search.claimants(unneeded);
-        Holders claimants = search.withoutSilentReaders(answers);
+        Holders answers = parts.search().claimants(unneeded);
+        Holders claimants = parts.search().withoutSilentReaders(answers);
         silentBefore = silent;
         silent = answers.unreached();
         Map<Digest, Idle> next = new HashMap<>();

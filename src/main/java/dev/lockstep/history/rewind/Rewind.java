@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Deletions, new directories and moves come first, and file contents come last. The steps are computed only from
 /// the earlier and the current tree, so an interrupted rewind can simply be started again. Not thread-safe.
 final class Rewind {
-    /// The maximum total size of the small file contents in one result of [#next]. These contents are held in
-    /// memory.
+    /// The limit for the small contents in one result of [#next], which are held in memory.
     private static final long BYTES_MAX = 4 << 20;
     /// The maximum size of `blockers`, which maps an entry to the entry that is in its way. Further blocked
     /// entries are added once the map has space again.
@@ -37,24 +36,21 @@ final class Rewind {
     private final Catalog.View planned;
     private final Counterparts atPlan;
 
-    /// The files that only need their old content restored. `moving`
-    /// holds all other entries that have not been rewound yet.
+    /// The files that only need their old content restored. `moving` holds the other remaining entries.
     private final SpillingSet<EntryId> filling;
 
     private final SpillingSet<EntryId> moving;
 
     private final List<RewindResult.Left> left = new ArrayList<>();
     private final Map<EntryId, EntryId> blockers = new LinkedHashMap<>();
-    /// The entries that the rewind has tried to move to a temporary name, because they were in the way of another
-    /// entry.
+    /// The entries that the rewind has tried to move to a temporary name, because they were in the way.
     private final Set<EntryId> aside = new HashSet<>();
     private final Set<EntryId> returned = new HashSet<>();
     private Cursor<EntryId> pass;
     private int settled;
     private int leftCount;
     private boolean isFilling;
-    /// Whether the tree may have changed since the current iteration over the entries began. If so, another
-    /// iteration may find new work.
+    /// Whether the tree may have changed during the current pass, so that another pass may find new work.
     private boolean isProgress = true;
 
     /// @param then the earlier tree
@@ -102,6 +98,12 @@ final class Rewind {
         return settled;
     }
 
+    /// Returns the earlier content of a path, unless it comes back together with its deleted directory.
+    List<Content> earlier(RelativePath path) {
+        Entry old = then.find(path).orElse(null);
+        return old == null || atPlan.directory(old.parent()).isEmpty() ? List.of() : List.of(old.content());
+    }
+
     // --- steps ---
 
     /// Returns the next changes of the rewind. The caller may propose these changes concurrently.
@@ -116,8 +118,7 @@ final class Rewind {
             }
             pass = moving.cursor();
             if (isProgress) {
-                // The most recent changes may have unblocked other entries, so iterate over the remaining entries
-                // again.
+                // The most recent changes may have unblocked other entries.
                 isProgress = false;
                 isFilling = false;
                 blockers.clear();
@@ -194,8 +195,7 @@ final class Rewind {
         return earlier != null && earlier.content() instanceof Content.File && planned.entry(item) == null;
     }
 
-    /// Returns a change that makes progress if several entries are in each other's way, or empty if there is no
-    /// such change.
+    /// Returns a change that makes progress if several entries are in each other's way, if there is one.
     private Optional<Change.Conditional> resolveDeadlock(RewindRules rules) {
         List<EntryId> cycle = cycle();
         return cycle.isEmpty()

@@ -18,21 +18,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A deleted entry is restored as a new entry. Each change takes effect only if the affected entries have not
 /// changed in the meantime.
-final class RewindRules {
-    private final Catalog.View then;
-    private final Catalog.View planned;
-    private final Catalog.View now;
-    private final Counterparts atPlan;
-    private final Counterparts current;
+record RewindRules(
+        Catalog.View then, Catalog.View planned, Catalog.View now, Counterparts atPlan, Counterparts current) {
 
-    /// @param then the earlier tree
-    /// @param planned the tree at the time when the rewind was planned
     RewindRules(Catalog.View then, Catalog.View planned, Catalog.View now, Counterparts atPlan) {
-        this.then = then;
-        this.planned = planned;
-        this.now = now;
-        this.atPlan = atPlan;
-        this.current = new Counterparts(then, now);
+        this(then, planned, now, atPlan, new Counterparts(then, now));
     }
 
     sealed interface Next {
@@ -42,13 +32,10 @@ final class RewindRules {
         /// The entry cannot be rewound, and is left unchanged.
         record Stays(String reason) implements Next {}
 
-        /// Another entry has to change first.
-        ///
         /// @param blocker the entry that is in the way; null if a parent directory is missing, or if a
         ///     directory to be deleted is not empty
         record Waits(@Nullable EntryId blocker, String reason) implements Next {}
 
-        /// @param content the file content that the change needs, if any
         record Proceed(Change.Conditional change, Optional<Content.File> content) implements Next {}
     }
 

@@ -29,8 +29,6 @@ final class RewindSelection {
     private final RewindPlan.Count count;
     private BiConsumer<RelativePath, String> skipped = (_, _) -> {};
 
-    /// @param planned the tree as it was when the rewind was planned
-    /// @param ignored decides whether a path is currently ignored. Its second argument is true for a directory
     RewindSelection(
             Rewinder.Wish wish,
             RewindPlan.@Nullable Page page,
@@ -46,7 +44,6 @@ final class RewindSelection {
         this.ignored = ignored;
     }
 
-    /// Receives the file contents that the selected entries need.
     @FunctionalInterface
     interface Needed {
         void accept(Fate kind, Content.File content, RelativePath path) throws IOException;
@@ -115,8 +112,8 @@ final class RewindSelection {
         if (kind == Fate.OLDER && isSamePlace && past.hasLaterVersion(earlier)) {
             return skip(Fate.LOST, earlier);
         }
-        long before = successor.map(RewindSelection::bytes).orElse(0L);
-        count.grow(bytes(earlier) - before);
+        long before = successor.map(Entry::content).map(Content::fileBytes).orElse(0L);
+        count.grow(earlier.content().fileBytes() - before);
         boolean needsContent =
                 successor.filter(now -> now.content().equals(earlier.content())).isEmpty();
         if (needsContent && earlier.content() instanceof Content.File file) {
@@ -140,9 +137,6 @@ final class RewindSelection {
         return earlier == null || !RewindRules.isAt(entry, earlier.parent(), earlier.name());
     }
 
-    /// Counts an entry that the rewind leaves unchanged.
-    ///
-    /// @return always false, which means that the entry is not selected
     private boolean skip(Fate kind, Entry entry) {
         RelativePath path = planned.path(entry.id());
         RelativePath shown = path == null ? then.path(entry.id()) : path;
@@ -162,8 +156,7 @@ final class RewindSelection {
         boolean isBelow = wish.only() != null
                 || (earlier != null && earlier.startsWith(wish.path()))
                 || (now != null && now.startsWith(wish.path()));
-        // Do not rewind `.lockstepmarks`. It stores named points in time, and users may need these names
-        // after the rewind to return to a later state.
+        // Users may need the names in `.lockstepmarks` after the rewind, to return to a later state.
         boolean isMarks =
                 path != null && path.equals(Rewinder.MARKS) && !wish.path().equals(path);
         return path != null
@@ -172,7 +165,6 @@ final class RewindSelection {
                 && !ignored.test(path, entry.content().isDirectory());
     }
 
-    /// @param tree the tree in which to look up the path that is shown to the user
     private boolean count(Fate kind, EntryId id, Entry entry, Catalog.View tree) {
         count.add(kind, entry.content().isDirectory());
         if (!entry.content().isDirectory()) {
@@ -200,9 +192,5 @@ final class RewindSelection {
             case GONE -> then.entry(directory) == null;
             case OLDER, MOVED, LOST, DISPUTED -> false;
         };
-    }
-
-    private static long bytes(Entry entry) {
-        return entry.content() instanceof Content.File file ? file.sizeBytes() : 0;
     }
 }

@@ -7,6 +7,7 @@ import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Outcome;
+import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.CatalogAsOf;
@@ -43,6 +44,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Returns a directory or the whole folder to an earlier point in time, by proposing ordinary new revisions.
 /// Thread-safe; the methods block.
@@ -56,22 +59,21 @@ import org.jspecify.annotations.Nullable;
 /// else changes in the meantime, and entries whose old content no reachable server has. A node runs only one
 /// rewind at a time.
 public final class Rewinder {
-    /// The file in which `lockstep mark` stores named points in time. A rewind of the folder does not change this
-    /// file.
+    /// The file of `lockstep mark`, which a rewind of the folder does not change.
     static final RelativePath MARKS = RelativePath.of(".lockstepmarks");
 
     /// The maximum number of pending changes of a rewind. The limit leaves capacity for other proposals.
     private static final int STEPS_MAX = 768;
 
     private static final int STEPS_MIN = 4;
-    /// How long to keep retrying without progress, if applications or users keep changing the files that are
-    /// being rewound.
+    /// How long to keep retrying without progress while others keep changing the files that are being rewound.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final Duration DECISION = Duration.ofSeconds(30);
     private static final Duration TIME_PER_MEBIBYTE = Duration.ofSeconds(1);
     private static final long RETRY_MILLIS = 20;
     private static final long PROGRESS_SECONDS = 5;
+    private static final Logger log = LoggerFactory.getLogger(Rewinder.class);
 
     private final Catalog catalog;
     private final ReadPoint readPoint;
@@ -149,7 +151,6 @@ public final class Rewinder {
         }
     }
 
-    /// Receives the progress of a rewind.
     @FunctionalInterface
     public interface Progress {
         /// @throws IOException to abort the rewind
@@ -189,8 +190,6 @@ public final class Rewinder {
     }
 
     /// Performs a rewind. Changes that other users make in the meantime are kept.
-    ///
-    /// @param person the user who requested the rewind, for the journal
     public RewindResult make(Wish wish, String person, Progress progress) throws IOException, InterruptedException {
         return with(wish, (past, planned, now, scope) -> {
             RewindSelection selection = new RewindSelection(wish, null, past, planned, replica::isIgnored);
@@ -205,6 +204,12 @@ public final class Rewinder {
                 entries.clear();
                 selection.select(entries::add, (_, _, _) -> {});
             }
+            log.atInfo()
+                    .addKeyValue("path", wish.path().isRoot() ? "/" : wish.path())
+                    .addKeyValue("to", wish.to())
+                    .addKeyValue("undo", now)
+                    .addKeyValue("by", person)
+                    .log("a rewind has started");
             return new Run(rewind, Math.toIntExact(entries.size()) + rewind.leftCount(), person, progress).make(now);
         });
     }
@@ -321,7 +326,7 @@ public final class Rewinder {
         private final Progress progress;
 
         private Run(Rewind rewind, int total, String person, Progress progress) {
-            this.person = person;
+            this.person = person + Proposal.REWIND;
             this.rewind = rewind;
             this.total = total;
             this.progress = progress;
@@ -340,6 +345,10 @@ public final class Rewinder {
                 rewind.leaveRest(view);
                 return true;
             });
+            log.atInfo()
+                    .addKeyValue("entries", total)
+                    .addKeyValue("skipped", rewind.leftCount())
+                    .log("a rewind has finished");
             return new RewindResult.Made(total - rewind.leftCount(), rewind.leftCount(), rewind.left(), now);
         }
 
@@ -364,8 +373,7 @@ public final class Rewinder {
                 } else {
                     Thread.sleep(RETRY_MILLIS);
                 }
-                // A busy node accepts few changes at a time, so reduce the batch size to avoid wasted
-                // preparation.
+                // A busy node accepts few changes at a time, so a smaller batch wastes less preparation.
                 most = accepted < next.size() / 2 ? STEPS_MIN : Math.min(STEPS_MAX, 2 * most);
                 progress.made(rewind.settled(), total);
             }
@@ -405,7 +413,6 @@ public final class Rewinder {
             return outcomes;
         }
 
-        /// Waits for the outcomes, and returns the number of accepted changes.
         private int record(List<Rewind.Reversal> steps, List<Future<Optional<Outcome>>> outcomes)
                 throws IOException, InterruptedException, TimeoutException {
             int accepted = 0;
@@ -439,6 +446,11 @@ public final class Rewinder {
 
         private CompletableFuture<Optional<Outcome>> propose(
                 Rewind.Reversal step, Prepared prepared, boolean hasLastChange) {
+            Optional<String> obstacle = step.content()
+                    .flatMap(_ -> replica.obstacleToRestoring(step.paths().getFirst(), rewind::earlier));
+            if (obstacle.isPresent()) {
+                return CompletableFuture.completedFuture(obstacle.map(Outcome.Refused::new));
+            }
             return switch (prepared) {
                 case Prepared.Ready(Optional<Bytes> inline) ->
                     replica.propose(
@@ -456,8 +468,7 @@ public final class Rewinder {
             };
         }
 
-        /// Waits for a result. Progress is reported during the wait, so that the client's connection does not
-        /// appear idle.
+        /// Reports progress during the wait, so that the client's connection does not appear idle.
         private <T> T await(Future<T> result) throws IOException, InterruptedException, TimeoutException {
             while (true) {
                 try {

@@ -27,8 +27,6 @@ public record DeepVerify(NodeId self, Scrub scrub, PeerQuestions questions, Cons
         var _ = questions.answers(DEEP, Bytes.utf8(START), ASK_TIMEOUT);
     }
 
-    /// @return the state of every member that answers. The method returns when all these members have finished,
-    ///     or when the timeout expires
     List<DeepState> await(Duration timeout) throws InterruptedException {
         return Polling.every(POLL_INTERVAL)
                 .atMost(timeout)
@@ -42,15 +40,11 @@ public record DeepVerify(NodeId self, Scrub scrub, PeerQuestions questions, Cons
             try {
                 states.add(decode(answer.getKey(), answer.getValue()));
             } catch (IOException | RuntimeException strange) {
-                states.add(unknown(answer.getKey(), String.valueOf(strange.getMessage())));
+                List<PathProblem> problem = List.of(new PathProblem("", String.valueOf(strange.getMessage())));
+                states.add(new DeepState(answer.getKey().value(), false, 0, 0, 0, List.of(), problem, false));
             }
         }
         return states;
-    }
-
-    private static DeepState unknown(NodeId node, String reason) {
-        List<PathProblem> problem = List.of(new PathProblem("", reason));
-        return new DeepState(node.value(), false, 0, 0, 0, List.of(), problem, false);
     }
 
     public Bytes serve(Bytes request) {
@@ -73,8 +67,6 @@ public record DeepVerify(NodeId self, Scrub scrub, PeerQuestions questions, Cons
                 now.isAllRepaired() && now.unreadable().isEmpty());
     }
 
-    /// Encodes a state as text. The first line has the totals. Each further line describes a damaged (`d`) or
-    /// unreadable (`u`) file, with a tab between the path and the reason.
     static Bytes encode(DeepState state) {
         StringBuilder text = new StringBuilder();
         text.append(state.running())

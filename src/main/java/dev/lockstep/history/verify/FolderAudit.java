@@ -3,6 +3,7 @@ package dev.lockstep.history.verify;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.TreeDigest;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the catalog, the folder index and the files on disk of one node, without changing anything.
@@ -27,21 +29,27 @@ public record FolderAudit(NodeId node, Catalog catalog, FolderIndex index, Folde
 
     /// Compares the folder with the catalog. A commit that has not been written to the folder yet looks like a
     /// difference. If commits arrive meanwhile, the comparison therefore runs up to three times.
-    public TreeState tree() {
-        TreeState tree = compare();
+    ///
+    /// @param isChanging tests whether a change in progress explains a difference at a path
+    public TreeState tree(Predicate<RelativePath> isChanging) {
+        TreeState tree = compare(isChanging);
         for (int again = 1; again < COMPARISONS_MAX && hasMovedOn(tree); again++) {
-            tree = compare();
+            tree = compare(isChanging);
         }
         return tree;
+    }
+
+    public TreeState tree() {
+        return tree(_ -> false);
     }
 
     private boolean hasMovedOn(TreeState tree) {
         return !tree.differences().isEmpty() && catalog.appliedIndex() > tree.index();
     }
 
-    private TreeState compare() {
+    private TreeState compare(Predicate<RelativePath> isChanging) {
         return catalog.walk(view -> {
-            List<String> differences = new ArrayList<>();
+            List<Problem> differences = new ArrayList<>();
             List<Entry> page = view.entriesAfter(EntryId.ROOT, PAGE_ENTRIES);
             while (!page.isEmpty() && differences.size() < DIFFERENCES_MAX) {
                 compare(view, page, differences);
@@ -49,8 +57,7 @@ public record FolderAudit(NodeId node, Catalog catalog, FolderIndex index, Folde
             }
             TreeDigest folder = new TreeDigest();
             index.forEach(record -> folder.add(entry(record)));
-            // Search the folder index for records that are not in the catalog. If the digests are equal, there
-            // are no such records.
+            // If the digests are equal, the folder index has no records that the catalog lacks.
             if (!folder.toDigest().equals(view.digest())) {
                 index.forEach(record -> compare(view, record, differences));
             }
@@ -60,13 +67,21 @@ public record FolderAudit(NodeId node, Catalog catalog, FolderIndex index, Folde
                     view.digest().toString(),
                     folder.toDigest().toString(),
                     view.entries(),
-                    differences);
+                    lines(differences, _ -> true),
+                    lines(differences, isChanging));
         });
+    }
+
+    private static List<String> lines(List<Problem> differences, Predicate<RelativePath> isListed) {
+        return differences.stream()
+                .filter(one -> isListed.test(one.path()))
+                .map(one -> (one.path().isRoot() ? "?" : one.path()) + " " + one.reason())
+                .toList();
     }
 
     /// Compares one page of catalog entries with the folder. The entries usually share a few parent directories,
     /// so the path of each directory is looked up only once.
-    private void compare(Catalog.View view, List<Entry> page, List<String> differences) {
+    private void compare(Catalog.View view, List<Entry> page, List<Problem> differences) {
         Map<EntryId, IndexRecord> records =
                 index.mains(page.stream().map(Entry::id).toList());
         Map<EntryId, Optional<RelativePath>> directories = new HashMap<>();
@@ -84,7 +99,7 @@ public record FolderAudit(NodeId node, Catalog catalog, FolderIndex index, Folde
         }
     }
 
-    private void compare(Catalog.View view, IndexRecord record, List<String> differences) {
+    private void compare(Catalog.View view, IndexRecord record, List<Problem> differences) {
         if (differences.size() >= DIFFERENCES_MAX) {
             return;
         }
@@ -120,7 +135,7 @@ public record FolderAudit(NodeId node, Catalog catalog, FolderIndex index, Folde
     }
 
     private void compare(
-            Entry want, @Nullable IndexRecord have, @Nullable RelativePath path, List<String> differences) {
+            Entry want, @Nullable IndexRecord have, @Nullable RelativePath path, List<Problem> differences) {
         if (have == null) {
             add(differences, path, "is missing here");
         } else if (!have.content().equals(want.content())) {
@@ -135,7 +150,7 @@ public record FolderAudit(NodeId node, Catalog catalog, FolderIndex index, Folde
         }
     }
 
-    private void compareWithDisk(IndexRecord have, RelativePath path, List<String> differences) {
+    private void compareWithDisk(IndexRecord have, RelativePath path, List<Problem> differences) {
         try {
             Stamp now = root.stat(path);
             if (now == null) {
@@ -150,9 +165,9 @@ public record FolderAudit(NodeId node, Catalog catalog, FolderIndex index, Folde
         }
     }
 
-    private static void add(List<String> differences, @Nullable RelativePath path, String what) {
+    private static void add(List<Problem> differences, @Nullable RelativePath path, String what) {
         if (differences.size() < DIFFERENCES_MAX) {
-            differences.add((path == null ? "?" : path.toString()) + " " + what);
+            differences.add(new Problem(path == null ? RelativePath.ROOT : path, what));
         }
     }
 
@@ -165,6 +180,7 @@ public record FolderAudit(NodeId node, Catalog catalog, FolderIndex index, Folde
                 view.digest().toString(),
                 view.digest().toString(),
                 view.entries(),
+                List.of(),
                 List.of()));
     }
 }

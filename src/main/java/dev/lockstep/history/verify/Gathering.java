@@ -2,6 +2,7 @@ package dev.lockstep.history.verify;
 
 import static dev.lockstep.history.verify.Barrier.left;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
@@ -24,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 /// First, each member that responds within 5 s commits its changes below the path. This node then obtains a read
 /// index, which includes these commits. Finally, this node waits until the commits have been written to its
 /// folder.
-public final class Gathering {
+public record Gathering(NodeId self, Folder folder, PeerQuestions questions) {
     public static final String COMMITTED = "verify.committed";
 
     /// How long a member may take to respond before it is skipped. This timeout is longer than for `sync --up`,
@@ -32,31 +33,19 @@ public final class Gathering {
     private static final Duration SIGN_OF_LIFE_MAX = Duration.ofSeconds(5);
     /// The same for a member that is known to be silent, in case it has just come back.
     private static final Duration SILENT_MAX = Duration.ofMillis(200);
-    /// The grace period after the deadline. A member may itself wait until the deadline, and its answer then
-    /// needs time to arrive.
+    /// A member may itself wait until the deadline, and its answer then needs this time to arrive.
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
     private static final Duration CALL_AGAIN = Duration.ofMillis(250);
     private static final HexFormat HEX = HexFormat.of();
 
-    private final NodeId self;
-    private final Folder folder;
-    private final PeerQuestions questions;
-
     /// The operations that run on this node. Each waiting method returns an empty list on success. After a
     /// timeout, the method returns one message for each cause.
-    interface Folder {
+    public interface Folder {
         List<String> awaitCommitted(RelativePath top, boolean rescan, long deadline) throws InterruptedException;
 
         long readIndex(long deadline) throws IOException, InterruptedException;
 
         List<String> awaitArrived(RelativePath top, long logIndex, long deadline) throws InterruptedException;
-    }
-
-    /// @param questions sends requests to all members that have a folder, which are the servers and the readers
-    Gathering(NodeId self, Folder folder, PeerQuestions questions) {
-        this.self = self;
-        this.folder = folder;
-        this.questions = questions;
     }
 
     private record Order(RelativePath top, boolean rescan, long deadline) {
@@ -139,9 +128,6 @@ public final class Gathering {
                 older);
     }
 
-    /// Waits until this node has committed its own changes at and below a path.
-    ///
-    /// @return an empty list on success, and otherwise one message for each cause
     public List<String> commitHere(RelativePath top, Duration timeout) throws InterruptedException {
         return folder.awaitCommitted(top, false, System.nanoTime() + timeout.toNanos());
     }
@@ -170,7 +156,7 @@ public final class Gathering {
                         .lines()
                         .toList();
             } catch (IOException failed) {
-                if (String.valueOf(failed.getMessage()).contains("no such call: " + COMMITTED)) {
+                if (ErrorCode.of(failed) == ErrorCode.UNKNOWN_CALL) {
                     older.add(peer.value());
                     return awaitIdle(peer, order.deadline());
                 }

@@ -43,7 +43,7 @@ public final class Scrub implements AutoCloseable {
     private static final int LISTED_MAX = 200;
     private static final Duration REPAIR_PATIENCE = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-    static final String REPAIRED = "was damaged on disk and has been restored";
+    private static final String REPAIRED = "was damaged on disk and has been restored";
     private static final Logger log = LoggerFactory.getLogger(Scrub.class);
 
     private final FolderIndex index;
@@ -60,8 +60,6 @@ public final class Scrub implements AutoCloseable {
 
     private record Found(IndexRecord record, Digest damaged, RelativePath path) {}
 
-    /// The progress of the current run, or the result of the last run.
-    ///
     /// @param files the number of files read so far, out of `filesTotal`
     /// @param damaged the damaged files, each with the result of its repair
     /// @param unreadable the files that could not be read to the end
@@ -72,10 +70,15 @@ public final class Scrub implements AutoCloseable {
             long bytes,
             List<Problem> damaged,
             List<Problem> unreadable,
-            boolean isAllRepaired) {
+            List<Problem> unrepaired) {
         public Progress {
             damaged = List.copyOf(damaged);
             unreadable = List.copyOf(unreadable);
+            unrepaired = List.copyOf(unrepaired);
+        }
+
+        public boolean isAllRepaired() {
+            return unrepaired.isEmpty();
         }
     }
 
@@ -125,7 +128,7 @@ public final class Scrub implements AutoCloseable {
     public synchronized Progress progress() {
         Thread now = running;
         List<Problem> damaged = new ArrayList<>();
-        boolean isAllRepaired = true;
+        List<Problem> unrepaired = new ArrayList<>();
         for (Found one : found) {
             IndexRecord held = index.main(one.record().id());
             boolean isRepaired = held == null
@@ -135,9 +138,11 @@ public final class Scrub implements AutoCloseable {
                                     && held.revision().equals(one.record().revision()))
                             && !(held.content() instanceof Content.File file
                                     && file.digest().equals(one.damaged())));
-            isAllRepaired &= isRepaired;
             damaged.add(new Problem(
                     one.path(), isRepaired ? REPAIRED : "is damaged on disk and is waiting for an intact copy"));
+            if (!isRepaired) {
+                unrepaired.add(damaged.getLast());
+            }
         }
         return new Progress(
                 now != null && now.isAlive(),
@@ -146,7 +151,7 @@ public final class Scrub implements AutoCloseable {
                 bytesRead.get(),
                 damaged,
                 unreadable,
-                isAllRepaired);
+                unrepaired);
     }
 
     private void run() {
@@ -187,12 +192,10 @@ public final class Scrub implements AutoCloseable {
             if (now != null && !now.equals(file.digest()) && record.equals(index.record(inode))) {
                 damaged(record, path, now);
             }
-        } catch (FolderException refused) {
-            if (refused.errno() != Errno.NOT_FOUND) {
+        } catch (IOException refused) {
+            if (!(refused instanceof FolderException known && known.errno() == Errno.NOT_FOUND)) {
                 cannotRead(path, refused);
             }
-        } catch (IOException refused) {
-            cannotRead(path, refused);
         }
     }
 

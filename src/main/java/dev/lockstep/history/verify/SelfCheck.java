@@ -66,8 +66,6 @@ public final class SelfCheck {
     /// @param scrub reads and verifies the files in the folder. It must be throttled by `pace`
     public record Reading(Scrub scrub, OldContentCheck old, ReadThrottle pace, ReadThrottle.Rest rest) {}
 
-    /// The interface to the node that is being checked.
-    ///
     /// @param differences supplies the differences between the folder and the catalog that have no known cause
     /// @param repair compares the catalog, the index and the folder again, and fixes the differences
     /// @param isBusy reports whether the node has other work
@@ -82,8 +80,6 @@ public final class SelfCheck {
             InstantSource wallClock,
             Consumer<String> save) {}
 
-    /// The state of the checks, for the status report.
-    ///
     /// @param isOn whether the periodic checks are enabled
     /// @param finishedMillis when the last verification of all file contents finished, in milliseconds since
     ///     1970; 0 if none has finished
@@ -109,23 +105,16 @@ public final class SelfCheck {
     public State state() {
         Scrub.Progress read = reading.scrub().progress();
         List<String> left = new ArrayList<>(differences);
-        read.damaged().stream()
-                .filter(one -> !one.reason().equals(Scrub.REPAIRED))
-                .forEach(one -> left.add(one.path() + " " + one.reason()));
+        read.unrepaired().forEach(one -> left.add(one.path() + " " + one.reason()));
         read.unreadable().forEach(one -> left.add(one.path() + " cannot be read: " + one.reason()));
         return new State(
                 !every.get().isZero(), progress.finishedMillis(), filesLeft, repaired.get() + placedAgain(read), left);
     }
 
     private static int placedAgain(Scrub.Progress read) {
-        return (int) read.damaged().stream()
-                .filter(one -> one.reason().equals(Scrub.REPAIRED))
-                .count();
+        return read.damaged().size() - read.unrepaired().size();
     }
 
-    /// Does the next piece of work, if any is due.
-    ///
-    /// @return how long to wait before the next call
     public Duration step() throws IOException {
         Duration rest = restOrWork();
         if (!rest.isZero()) {
@@ -164,6 +153,7 @@ public final class SelfCheck {
 
     private void compare(Duration now) {
         List<String> found = lasting(host.differences().get());
+        List<String> left = List.of();
         if (!found.isEmpty()) {
             found.stream()
                     .limit(LOGGED_MAX)
@@ -171,9 +161,7 @@ public final class SelfCheck {
                             .addKeyValue("difference", one)
                             .log("the folder differs from the catalog; repairing the folder"));
             host.repair().run();
-        }
-        List<String> left = lasting(found);
-        if (!found.isEmpty()) {
+            left = lasting(found);
             log.atInfo()
                     .addKeyValue("repaired", found.size() - left.size())
                     .addKeyValue("left", left.size())
@@ -182,11 +170,10 @@ public final class SelfCheck {
         repaired.addAndGet(found.size() - left.size());
         differences = left;
         progress = progress.comparing(now.plus(COMPARE_EVERY));
-        save(now);
+        savedAt = now;
+        save();
     }
 
-    /// Waits for the time [#CONFIRM_AFTER]. Then returns those of the given differences between the folder and
-    /// the catalog that still exist.
     private List<String> lasting(List<String> found) {
         if (found.isEmpty()) {
             return found;
@@ -222,7 +209,8 @@ public final class SelfCheck {
         progress = progress.reading(progress.readDue(), name);
         reading.pace().accept(0);
         if (!isBegun || now.minus(savedAt).compareTo(SAVE_EVERY) >= 0) {
-            save(now);
+            savedAt = now;
+            save();
         }
     }
 
@@ -235,8 +223,7 @@ public final class SelfCheck {
         return lastOld;
     }
 
-    /// Begins a verification of all file contents. An interrupted verification resumes after the last verified
-    /// file.
+    /// Begins a verification of all contents, or resumes an interrupted one after the last verified file.
     private void begin(Duration now) throws IOException {
         String after = progress.after();
         if (after.isEmpty()) {
@@ -257,7 +244,7 @@ public final class SelfCheck {
         filesLeft = 0;
         Scrub.Progress read = reading.scrub().progress();
         progress = progress.finished(host.wallClock().millis());
-        log.atInfo()
+        (read.damaged().isEmpty() && read.unreadable().isEmpty() ? log.atDebug() : log.atInfo())
                 .addKeyValue("damaged", read.damaged().size())
                 .addKeyValue("unreadable", read.unreadable().size())
                 .log("finished the periodic verification of all files and old versions");
@@ -274,11 +261,6 @@ public final class SelfCheck {
         String[] words = name.split(" ");
         return new Inode(
                 Long.parseLong(words[2]), Long.parseLong(words[0]), Long.parseLong(words[1]), Long.parseLong(words[3]));
-    }
-
-    private void save(Duration now) {
-        savedAt = now;
-        save();
     }
 
     /// Saves the progress. Call this after the last [#step].

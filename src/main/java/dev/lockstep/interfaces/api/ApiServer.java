@@ -8,7 +8,6 @@ import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.Access;
 import dev.lockstep.interfaces.api.request.Authorizer;
 import dev.lockstep.interfaces.api.request.Callers;
-import dev.lockstep.interfaces.api.request.Route;
 import dev.lockstep.interfaces.node.Node;
 import dev.lockstep.interfaces.overview.ClusterOverview;
 import dev.lockstep.interfaces.overview.EventStream;
@@ -19,7 +18,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import org.eclipse.jetty.ee11.servlet.ServletContextHandler;
@@ -46,7 +44,15 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The HTTP server of a node. Requests run on virtual threads.
-public final class ApiServer implements AutoCloseable {
+public record ApiServer(
+        Server server,
+        ClusterOverview overview,
+        EventStream events,
+        Routes routes,
+        FolderRegistry board,
+        FolderPage page,
+        Periodic measuring)
+        implements AutoCloseable {
     private static final int THREADS_MAX = 16;
     /// The maximum size of the request line and the headers. A Linux path has up to 4095 bytes, and
     /// percent-encoding can triple its length. The remaining space is for the headers.
@@ -59,33 +65,6 @@ public final class ApiServer implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ApiServer.class);
 
-    private final Server server;
-    private final FolderRegistry board;
-    private final FolderPage page;
-    private final ClusterOverview overview;
-    private final EventStream events;
-    private final Routes routes;
-    private final Periodic measuring;
-
-    private ApiServer(
-            Server server,
-            ClusterOverview overview,
-            EventStream events,
-            Routes routes,
-            FolderRegistry board,
-            FolderPage page,
-            Periodic measuring) {
-        this.measuring = measuring;
-        this.server = server;
-        this.overview = overview;
-        this.events = events;
-        this.routes = routes;
-        this.board = board;
-        this.page = page;
-    }
-
-    /// Starts the server for a process that runs a single node.
-    ///
     /// @param address the loopback address for plain HTTP
     /// @param https the HTTPS settings for access from other machines, or null to disable HTTPS
     /// @throws IOException if the server cannot listen on an address
@@ -93,8 +72,6 @@ public final class ApiServer implements AutoCloseable {
         return start(address, https, node, true, FolderRegistry.ofOne());
     }
 
-    /// Starts the server for one of the folders of this process.
-    ///
     /// @param isFirst whether the node serves the first folder of this process
     public static ApiServer start(
             Address address, @Nullable HttpsConfig https, Node node, boolean isFirst, FolderRegistry board)
@@ -151,7 +128,7 @@ public final class ApiServer implements AutoCloseable {
             throw new IOException("cannot listen on HTTP address " + address + ": " + refused.getMessage(), refused);
         }
         listenLocally(server, node.config().state(), isFirst, callers, configuration);
-        board.add(page);
+        board.add(page, overview::findings);
         return new ApiServer(server, overview, events, routes, board, page, record(node, trends));
     }
 
@@ -193,8 +170,7 @@ public final class ApiServer implements AutoCloseable {
             connector.addBean(new NetworkConnectionLimit(SOCKET_CONNECTIONS_MAX, connector));
             connector.start();
             server.addConnector(connector);
-            // Every user may connect. As on the loopback address, each request is checked against the permissions
-            // of the user who sent it.
+            // Every user may connect, because each request is checked against the permissions of its sender.
             Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw-rw-"));
         } catch (Exception refused) {
             log.atWarn().setCause(refused).log("the API's Unix socket could not be opened; commands will use TCP");
@@ -203,8 +179,7 @@ public final class ApiServer implements AutoCloseable {
 
     private static ServerConnector secure(Server server, HttpConfiguration plain, RenewingTls tls) {
         HttpConfiguration configuration = new HttpConfiguration(plain);
-        // Disable the SNI host check, because clients may connect by an IP address that is not in the
-        // certificate.
+        // Clients may connect by an IP address that is not in the certificate, so the SNI host check is off.
         configuration.addCustomizer(new SecureRequestCustomizer(false));
         return new ServerConnector(
                 server, 1, 1, AbstractConnectionFactory.getFactories(tls, new CountingConnections(configuration)));
@@ -234,14 +209,10 @@ public final class ApiServer implements AutoCloseable {
                             + " bytes in total and to "
                             + CountingConnections.FIELDS_MAX + " header fields"
                     : HttpStatus.getMessage(status);
-            String body = JsonMapper.shared().writeValueAsString(new Responses.Failure(reason));
+            String body = JsonMapper.shared().writeValueAsString(Responses.Failure.of(status, reason));
             Content.Sink.write(response, true, body, callback);
             return true;
         }
-    }
-
-    public List<Route> routes() {
-        return routes.all();
     }
 
     public Address address() {

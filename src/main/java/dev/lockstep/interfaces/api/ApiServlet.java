@@ -14,11 +14,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -69,7 +71,8 @@ final class ApiServlet extends HttpServlet {
         } catch (IllegalArgumentException malformed) {
             fail(response, HttpServletResponse.SC_BAD_REQUEST, String.valueOf(malformed.getMessage()));
         } catch (CompletionException late) {
-            log.atWarn()
+            // A timeout is normal on a busy node, and the response reports it to the client.
+            log.atLevel(late.getCause() instanceof TimeoutException ? Level.DEBUG : Level.WARN)
                     .addKeyValue("cause", String.valueOf(late.getCause()))
                     .log("the node did not answer a request in time");
             fail(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, "the node did not answer in time");

@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class ChangeResources {
     private static final int LIMIT = 1_000;
     static final int LIMIT_MAX = 10_000;
-    /// The longest time that a request may wait for changes. This limit is shorter than the idle timeout of a
-    /// connection.
+    /// The limit of a long poll, which is shorter than the idle timeout of a connection.
     static final int WAIT_SECONDS_MAX = 50;
 
     private final Node node;
@@ -88,10 +87,8 @@ final class ChangeResources {
                 call.json(new Responses.ChangePage(last, shown(call, found)));
             case Answer.Unknown(long first) -> unknown(first, call);
             case Answer.NoQuorum() ->
-                call.error(
-                        HttpServletResponse.SC_SERVICE_UNAVAILABLE,
-                        "this node has not reached the requested log index, and cannot contact a majority of the"
-                                + " nodes");
+                call.noQuorum("this node has not reached the requested log index, and cannot contact a majority of the"
+                        + " nodes");
         }
     }
 
@@ -108,7 +105,7 @@ final class ChangeResources {
             return true;
         }
         call.response().setIntHeader("Retry-After", 1);
-        call.error(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "this server has no quorum; try another server");
+        call.noQuorum("this server has no quorum; try another server");
         return false;
     }
 
@@ -157,7 +154,7 @@ final class ChangeResources {
         return changes.after(new Changes.Question(index, filter, isAgreed, limit, Duration.ZERO));
     }
 
-    private record Unknown(String error, long first) {}
+    private record Unknown(String error, String code, long first) {}
 
     private void unknown(long first, ApiCall call) throws IOException {
         call.json(
@@ -166,6 +163,7 @@ final class ChangeResources {
                         "the requested changes are not available (the change feed starts at log index " + first
                                 + "); request /v1/entries, and continue from the log index in that response's"
                                 + " Lockstep-Index header",
+                        "gone",
                         first));
     }
 
@@ -188,8 +186,7 @@ final class ChangeResources {
             return Optional.empty();
         }
         if (from != null && (path == null || !isLeft)) {
-            // The caller is permitted to see only one of the two paths of this move. Report a deletion if
-            // only the old path is visible, and a creation if only the new path is visible.
+            // The caller may see only one of the two paths of this move.
             what = path == null ? "deleted" : "created";
             // The same commit may have edited the file at its new path, which must not be revealed.
             entry = path == null ? line.before().orElseThrow() : entry;
@@ -218,7 +215,8 @@ final class ChangeResources {
                 entry.attributes().owner(),
                 entry.attributes().group(),
                 entry.id().value(),
-                entry.changed().toString()));
+                entry.changed().toString(),
+                line.isRewind()));
     }
 
     static String name(JournalLine.What what) {

@@ -13,10 +13,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /// Serves the requests that create, list and revoke API credentials. A credential belongs either to this node or
 /// to the whole cluster, and both kinds share one set of names.
 record CredentialResources(Access access, ClusterAccess cluster, HttpsServers servers) {
+    private static final Logger log = LoggerFactory.getLogger(CredentialResources.class);
+
     void list(ApiCall call) throws IOException, InterruptedException {
         List<Responses.Granted> all = new ArrayList<>();
         access.list().forEach((name, role) -> all.add(new Responses.Granted(name, role, null, null)));
@@ -43,7 +48,9 @@ record CredentialResources(Access access, ClusterAccess cluster, HttpsServers se
                 throw new IOException(
                         name + " is valid on all servers; add --all-servers to replace it, or remove it first");
             }
-            return Optional.of(secret.isEmpty() ? access.add(name, role) : access.add(name, role, secret));
+            String added = secret.isEmpty() ? access.add(name, role) : access.add(name, role, secret);
+            event(call, name).addKeyValue("role", role).log("a credential was created for this server");
+            return Optional.of(added);
         });
     }
 
@@ -61,6 +68,16 @@ record CredentialResources(Access access, ClusterAccess cluster, HttpsServers se
         access.requireUsable(secret, credential.name());
         call.report(() -> {
             cluster.add(credential);
+            event(call, credential.name())
+                    .addKeyValue("role", credential.role())
+                    .addKeyValue(
+                            "path",
+                            "/"
+                                    + credential
+                                            .directory()
+                                            .map(RelativePath::toString)
+                                            .orElse(""))
+                    .log("a credential was created for all servers");
             boolean _ = access.remove(credential.name());
             return new Responses.SharedSecret(secret, servers.all());
         });
@@ -75,6 +92,13 @@ record CredentialResources(Access access, ClusterAccess cluster, HttpsServers se
                 throw new IOException("there is no credential named " + name
                         + (cluster.isFresh() ? "" : " on this server, which has no quorum and may be out of date"));
             }
+            event(call, name).log("a credential was revoked");
         });
+    }
+
+    private static LoggingEventBuilder event(ApiCall call, String name) {
+        return log.atInfo()
+                .addKeyValue("name", name)
+                .addKeyValue("by", call.person().name());
     }
 }

@@ -10,7 +10,6 @@ import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.ApiCall;
 import dev.lockstep.interfaces.api.request.PointInTimeParameter;
-import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -59,9 +58,7 @@ record EraseResources(Eraser eraser, Changes changes) {
     /// Returns the value of a successful result. For any other result, sends an error response and returns null.
     private static <T> @Nullable T found(ReadResult<T> result, ApiCall call) throws IOException {
         if (result instanceof ReadResult.NoQuorum<T>) {
-            call.error(
-                    HttpServletResponse.SC_SERVICE_UNAVAILABLE,
-                    "no majority of the servers is reachable; try again when enough servers are online");
+            call.noQuorum("no majority of the servers is reachable; try again when enough servers are online");
             return null;
         }
         ReadResult.Found<T> found = HistoryResources.found(result, call);

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.api;
 
+import dev.lockstep.interfaces.node.status.Finding;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -21,6 +22,7 @@ public final class FolderRegistry {
     private final Supplier<List<Listed>> configured;
     private final LongSupplier nanos;
     private final Map<String, Posted> posted = new ConcurrentHashMap<>();
+    private final Map<String, Supplier<List<Finding>>> findings = new ConcurrentHashMap<>();
     private final Map<String, FolderPage> pages = new ConcurrentSkipListMap<>();
 
     /// A folder that is configured on this machine.
@@ -41,7 +43,6 @@ public final class FolderRegistry {
         this.nanos = nanos;
     }
 
-    /// Returns a registry for a process that runs a single node.
     public static FolderRegistry ofOne() {
         return new FolderRegistry(List::of, System::nanoTime);
     }
@@ -54,12 +55,19 @@ public final class FolderRegistry {
         posted.remove(folder);
     }
 
-    void add(FolderPage page) {
+    List<Finding> findings(String folder) {
+        return findings.getOrDefault(folder, List::of).get();
+    }
+
+    void add(FolderPage page, Supplier<List<Finding>> found) {
+        findings.put(page.folder(), found);
         pages.put(page.folder(), page);
     }
 
     void remove(FolderPage page) {
-        pages.remove(page.folder(), page);
+        if (pages.remove(page.folder(), page)) {
+            findings.remove(page.folder());
+        }
     }
 
     /// Returns the dashboards of the running nodes, sorted by folder path.

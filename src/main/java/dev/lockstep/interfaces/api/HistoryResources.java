@@ -48,9 +48,7 @@ record HistoryResources(FolderHistory history, Archives archives, Changes change
             case ReadResult.Gone<T>(String reason) -> call.error(HttpServletResponse.SC_GONE, reason);
             case ReadResult.Unfit<T>(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
             case ReadResult.NoQuorum<T>() ->
-                call.error(
-                        HttpServletResponse.SC_SERVICE_UNAVAILABLE,
-                        "no quorum; add ?consistency=local to read this node's data, which may be stale");
+                call.noQuorum("no quorum; add ?consistency=local to read this node's data, which may be stale");
         }
         return null;
     }

@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.api;
 
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.history.lock.LockLeases.LockClaim;
 import dev.lockstep.history.lock.LockState;
 import dev.lockstep.history.lock.Locks;
@@ -76,16 +77,16 @@ record LockResources(Locks locks) {
         return new Responses.Released(unsettled.isEmpty(), unsettled);
     }
 
-    private static void answer(ApiCall call, ApiCall.Report action) throws IOException, InterruptedException {
+    private static void answer(ApiCall call, Polling.Attempt<Record, IOException> action)
+            throws IOException, InterruptedException {
         Record answer;
         try {
             answer = action.run();
+        } catch (Locks.NoQuorum alone) {
+            call.noQuorum(String.valueOf(alone.getMessage()));
+            return;
         } catch (IOException refused) {
-            call.error(
-                    refused instanceof Locks.NoQuorum
-                            ? HttpServletResponse.SC_SERVICE_UNAVAILABLE
-                            : HttpServletResponse.SC_CONFLICT,
-                    String.valueOf(refused.getMessage()));
+            call.error(HttpServletResponse.SC_CONFLICT, String.valueOf(refused.getMessage()));
             return;
         }
         call.json(answer);

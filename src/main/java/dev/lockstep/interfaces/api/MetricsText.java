@@ -37,10 +37,6 @@ final class MetricsText {
     /// The counts since the node started, the current lag, and the current mirrors.
     record Totals(long changes, long sentBytes, long streamFallbacks, long lag, Responses.MirrorCount mirrors) {}
 
-    /// Returns the text of all metrics.
-    ///
-    /// @param folders the folders of this machine, or an empty list if another node exports the per-folder
-    ///     metrics
     static String of(
             NodeStatus status,
             Members members,
@@ -48,9 +44,9 @@ final class MetricsText {
             Duration longestTask,
             Totals totals,
             List<LockState.Holder> locks,
-            List<FolderRegistry.Row> folders)
+            FolderRegistry folders)
             throws IOException {
-        List<Figure> figures = figures(status);
+        List<Figure> figures = figures(status, folders);
         figures.add(gauge(
                 "lockstep_loop_longest_task_seconds",
                 "Longest time that the node's control loop spent on a single task in the last 5 to 10 minutes",
@@ -78,8 +74,8 @@ final class MetricsText {
                 totals.lag()));
         figures.addAll(locks(locks));
         figures.addAll(mirrors(totals.mirrors()));
-        for (FolderRegistry.Row row : folders) {
-            List<Figure> own = row.status() == null ? new ArrayList<>() : figures(row.status());
+        for (FolderRegistry.Row row : folders.rows(status)) {
+            List<Figure> own = row.status() == null ? new ArrayList<>() : figures(row.status(), folders);
             own.add(flag(
                     "lockstep_up",
                     "1 while the node that replicates this folder is running and responding",
@@ -101,12 +97,16 @@ final class MetricsText {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    private static List<Figure> figures(NodeStatus status) {
+    private static List<Figure> figures(NodeStatus status, FolderRegistry folders) {
         List<Figure> all = new ArrayList<>(log(status));
         all.addAll(folder(status));
         all.addAll(undone(status.undone()));
         all.addAll(history(status.history(), status.historyBytes()));
         all.addAll(lag(status));
+        folders.findings(status.folder()).stream()
+                .map(one -> Labels.of("code", one.code(), "severity", one.severity(), "subject", one.subject()))
+                .distinct()
+                .forEach(labels -> all.add(new Figure("lockstep_finding", "1 for each current finding", labels, 1)));
         return all;
     }
 

@@ -2,6 +2,7 @@ package dev.lockstep.interfaces.api;
 
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.text.Words;
 import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.history.query.Changes;
 import dev.lockstep.history.rewind.FirstImport;
@@ -164,8 +165,7 @@ record RewindResources(Rewinder rewinder, FirstImport firstImport, Changes chang
             case RewindResult.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
             case RewindResult.Gone(String reason) -> call.error(HttpServletResponse.SC_GONE, reason);
             case RewindResult.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
-            case RewindResult.NoQuorum() ->
-                call.error(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "no quorum; nothing was changed");
+            case RewindResult.NoQuorum() -> call.noQuorum("no quorum; nothing was changed");
             case RewindResult.Planned _, RewindResult.Made _, RewindResult.Interrupted _ ->
                 throw new IllegalStateException("cannot build an error response, because the rewind did not fail");
         }
@@ -178,9 +178,8 @@ record RewindResources(Rewinder rewinder, FirstImport firstImport, Changes chang
             if (row.answers() && row.freeBytes() != null && row.historyBytes() != null) {
                 long available = row.freeBytes() + row.historyBytes();
                 if (growth > available) {
-                    return row.node() + " has only " + (available >> 20)
-                            + " MB of disk space available, but the folder would grow by "
-                            + (growth >> 20) + " MB";
+                    return row.node() + " has only " + Words.bytes(available)
+                            + " of disk space available, but the folder would grow by " + Words.bytes(growth);
                 }
             }
         }

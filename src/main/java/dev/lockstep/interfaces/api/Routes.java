@@ -51,7 +51,7 @@ final class Routes {
             path index current unreached
             revisions{revision what node time type size digest target mode modified from current heldBy gone unfinished}""";
     private static final String CHANGES = """
-            index first error changes{index what path from type size digest mode revision node who time placed
+            index first error code changes{index what path from type size digest mode revision node who time placed rewind
             target modified owner group id changed}""";
     private static final String FOUND = "index found{path type size time isDeleted node}";
     private static final String DELETIONS = "index deletions{index time node path files bytes names}";
@@ -60,7 +60,7 @@ final class Routes {
     private static final String IGNORED =
             "path ignored line rule replicated generated problems generatedProblems orderedProblems";
     private static final String TRACE = "stages{node stage ended tookMillis}";
-    private static final String SYNCED = "done index absent joining unsettled{} unplaced{node} changing{reason}";
+    private static final String SYNCED = "done index absent joining unsettled{} unplaced{node} changing{reason code}";
     private static final String GATHERED = "done index absent older unsettled{}";
     private static final String HOLDER = "path user node since token isSilent";
     private static final String LOCK = "version holder{" + HOLDER + "} isGranted isRecent coveredIndex";
@@ -69,6 +69,7 @@ final class Routes {
             undone{changes files bytes unsent isLarge directory} holders{tooFew isLasting isCounting none goneVersions goneUntil}
             node version commit startedMillis role leader term commitIndex appliedIndex placedIndex snapshotIndex pending
             isFindingMore toPlace placedEntries misfits conflicts entries fileBytes watch watchedDirectories missing
+            watchCode haltCode
             olderFolder hasQuorum inSync folder diskBytes freeBytes historyBytes pid receiving{sizeBytes receivedBytes from bytesPerSecond}
             peers{node address matchIndex lag silentMillis} selfCheck{isOn finishedMillis filesLeft repaired}
             history{completeSince deletedSince prunedEarlyBy erasing} mirrors{served limit behind lagMillis}
@@ -77,7 +78,8 @@ final class Routes {
             node version commit now folder entries bytes conflicts tooFewHolders isRedundant committed
             history{completeSince deletedSince warnings}
             transfers{bytes from to{node bytes bytesPerSecond secondsLeft}}
-            verdict{kind tone node since title when text steps{text command page} warning done total also}
+            findings{code severity subject title text steps{text command page}}
+            verdict{code kind tone node since title when text steps{text command page} warning done total also}
             nodes{node address role votes witness reader halted tone why note answers heard version commit started
             applied placed behind pending toPlace placedEntries entries diskBytes freeBytes historyBytes watching
             watchedDirectories unsupported}""";
@@ -256,8 +258,7 @@ final class Routes {
         return byPath.values().stream().flatMap(List::stream).toList();
     }
 
-    /// Returns the routes for a URI, with one route for each method. The list is empty if the resource does not
-    /// exist.
+    /// Returns one route for each method, or an empty list if the resource does not exist.
     List<Route> at(String uri) throws IOException {
         List<Route> named = byPath.get(uri);
         if (named != null) {

@@ -69,7 +69,7 @@ record StateResources(
                                 node.lag(),
                                 mirrors.count()),
                         node.verification().locks().holders(),
-                        board.rows(status)));
+                        board));
     }
 
     private record Status(

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.api;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.history.edit.Edits;
@@ -80,8 +81,7 @@ record WriteResources(Edits edits, Uploads uploads) {
         return call.clearance().condition(ETags.condition(call.request()));
     }
 
-    /// Returns the key of an upload. The key includes the caller's name, so that a user cannot resume or cancel
-    /// another user's upload.
+    /// The key includes the caller's name, so that a user cannot resume or cancel another user's upload.
     private static String upload(String name, ApiCall call) {
         if (!UPLOAD.matcher(name).matches()) {
             throw new IllegalArgumentException(
@@ -142,11 +142,17 @@ record WriteResources(Edits edits, Uploads uploads) {
                                 .orElse(path + " does not exist, but the request expected an existing file"));
             case WriteResult.Missing(String reason) -> call.error(HttpServletResponse.SC_NOT_FOUND, reason);
             case WriteResult.Refused(String reason) -> call.error(HttpServletResponse.SC_CONFLICT, reason);
+            case WriteResult.Exists(RelativePath path) ->
+                call.error(
+                        HttpServletResponse.SC_CONFLICT,
+                        ErrorCode.ALREADY_EXISTS,
+                        (path.isRoot() ? "/" : path) + " is there already");
             case WriteResult.DiskFull() ->
                 call.error(INSUFFICIENT_STORAGE, "this node does not have enough free disk space for the file");
             case WriteResult.NotInTime(boolean mayHappen) ->
                 call.error(
                         HttpServletResponse.SC_SERVICE_UNAVAILABLE,
+                        mayHappen ? ErrorCode.UNDECIDED : ErrorCode.NO_QUORUM,
                         mayHappen
                                 ? "the change was not committed in time, but it may still take effect"
                                 : "no quorum; nothing was changed");

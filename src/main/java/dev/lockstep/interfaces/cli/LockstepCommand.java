@@ -179,12 +179,15 @@ public final class LockstepCommand {
 
     private static int wrongUsage(CommandLine.ParameterException wrong) {
         CommandLine command = wrong.getCommandLine();
-        String mistake =
-                wrong instanceof CommandLine.UnmatchedArgumentException unmatched && !unmatched.isUnknownOption()
-                        ? "unexpected argument: " + unmatched.getUnmatched().getFirst()
-                        : wrong.getMessage();
-        System.err.println("lockstep: " + mistake);
-        CommandLine.UnmatchedArgumentException.printSuggestions(wrong, command.getErr());
+        if (wrong instanceof CommandLine.UnmatchedArgumentException unmatched && !unmatched.isUnknownOption()) {
+            String typed = unmatched.getUnmatched().getFirst();
+            System.err.println("lockstep: unexpected argument: " + typed);
+            Suggestions.of(command.getCommandSpec(), typed)
+                    .ifPresent(meant -> System.err.println("Did you mean: " + meant + "?"));
+        } else {
+            System.err.println("lockstep: " + wrong.getMessage());
+            CommandLine.UnmatchedArgumentException.printSuggestions(wrong, command.getErr());
+        }
         System.err.println("Help: " + command.getCommandSpec().qualifiedName() + " --help");
         return ExitCode.WRONG_USAGE;
     }

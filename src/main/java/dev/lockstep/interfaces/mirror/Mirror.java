@@ -57,7 +57,6 @@ public final class Mirror {
     /// @param served the updates that did more than fill or delete a release to which no symlink points
     public record ChangeCounts(long all, long served) {}
 
-    /// The progress of the downloads for one update.
     public record DownloadProgress(int files, long bytes, long totalBytes) {
         static final DownloadProgress NONE = new DownloadProgress(0, 0, 0);
 
@@ -159,9 +158,7 @@ public final class Mirror {
             });
         }
         latest.values().forEach(superseded::remove);
-        return superseded.stream()
-                .mapToLong(content -> content instanceof Content.File file ? file.sizeBytes() : 0)
-                .sum();
+        return superseded.stream().mapToLong(Content::fileBytes).sum();
     }
 
     /// Restores the files that local programs have changed or deleted, and moves their versions aside. Call this

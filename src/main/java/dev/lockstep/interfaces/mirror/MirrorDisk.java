@@ -33,12 +33,8 @@ public record MirrorDisk(FolderRoot folder, FolderRoot state, IgnoredPaths exclu
         try {
             return folder.stat(path);
         } catch (FolderException failure) {
-            if (failure.errno() == Errno.UNSUPPORTED
-                    || failure.errno() == Errno.NAME_TOO_LONG
-                    || failure.errno() == Errno.INVALID_NAME) {
-                return null;
-            }
-            throw failure;
+            failure.rethrowUnless(Errno.UNSUPPORTED, Errno.NAME_TOO_LONG, Errno.INVALID_NAME);
+            return null;
         }
     }
 

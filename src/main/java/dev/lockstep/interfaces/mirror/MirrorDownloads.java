@@ -6,6 +6,7 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.text.Words;
 import dev.lockstep.disk.content.read.FileDigests;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
@@ -79,7 +80,7 @@ final class MirrorDownloads {
         if (neededBytes > freeBytes) {
             throw FolderException.of(
                     Errno.NO_SPACE,
-                    "cannot download " + neededBytes + " bytes to",
+                    "cannot download " + Words.bytes(neededBytes) + " to",
                     disk.folder().location());
         }
         progress = new Mirror.DownloadProgress(files.size(), 0, totalBytes);

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.mirror;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
@@ -71,7 +72,7 @@ sealed interface StateRecord {
         DataInputStream in = new DataInputStream(new CheckedInputStream(stream, checksum));
         try {
             StateRecord record = in.readByte() == 'B'
-                    ? new Begun(in.readBoolean(), readPaths(in), readContents(in))
+                    ? new Begun(in.readBoolean(), readPaths(in), readList(in, () -> readContent(in)))
                     : new Reached(
                             new MirrorSource.Position(in.readUTF(), in.readLong()),
                             in.readBoolean(),
@@ -123,12 +124,16 @@ sealed interface StateRecord {
         }
     }
 
-    private static List<RelativePath> readPaths(DataInputStream in) throws IOException {
-        List<RelativePath> paths = new ArrayList<>();
+    private static <T> List<T> readList(DataInputStream in, Io.Supplier<T> element) throws IOException {
+        List<T> list = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
-            paths.add(RelativePath.of(readBytes(in)));
+            list.add(element.get());
         }
-        return paths;
+        return list;
+    }
+
+    private static List<RelativePath> readPaths(DataInputStream in) throws IOException {
+        return readList(in, () -> RelativePath.of(readBytes(in)));
     }
 
     private static void writeContent(DataOutputStream out, Content content) throws IOException {
@@ -144,14 +149,6 @@ sealed interface StateRecord {
                 writeBytes(out, target);
             }
         }
-    }
-
-    private static List<Content> readContents(DataInputStream in) throws IOException {
-        List<Content> contents = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
-            contents.add(readContent(in));
-        }
-        return contents;
     }
 
     private static Content readContent(DataInputStream in) throws IOException {

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.node;
 
+import dev.lockstep.base.failure.CodedException;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.cluster.catalog.Catalog;
@@ -89,7 +90,7 @@ record Agreement(
         port.serve("cluster.", (caller, method, request) -> switch (method) {
             case KnownMembers.LIST -> known.list();
             case MemberAddresses.EXCHANGE -> endpoint.addresses().exchange(caller, request, port);
-            default -> throw new IOException("no such call: " + method);
+            default -> throw CodedException.unknownCall(method);
         });
         return new Agreement(
                 consensus,

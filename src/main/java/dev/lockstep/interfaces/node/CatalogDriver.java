@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -29,7 +30,7 @@ public final class CatalogDriver implements ReplicatedState {
     private final LongConsumer passed;
     private final CompletableFuture<FolderReplica> replica = new CompletableFuture<>();
     private final Consumer<Throwable> failed;
-    private final List<Consumer<Applied>> listeners = new CopyOnWriteArrayList<>();
+    private final List<BiConsumer<Applied, Bytes>> listeners = new CopyOnWriteArrayList<>();
     private volatile long installedIndex;
 
     /// @param syncedIndex the log index up to which an earlier run has synced its writes to disk; see
@@ -51,13 +52,12 @@ public final class CatalogDriver implements ReplicatedState {
         replica.complete(theReplica);
     }
 
-    /// @param listener receives each applied commit on the thread that applies commits, and must not block
-    public void listens(Consumer<Applied> listener) {
+    /// @param listener receives each commit and its command on the applying thread, and must not block
+    public void listens(BiConsumer<Applied, Bytes> listener) {
         listeners.add(listener);
     }
 
-    /// Returns the log index of the last Raft snapshot that the node has begun to install since it started, or 0
-    /// if there is none.
+    /// Returns the log index of the last snapshot that this run has begun to install, or 0 if there is none.
     long installedIndex() {
         return installedIndex;
     }
@@ -75,7 +75,7 @@ public final class CatalogDriver implements ReplicatedState {
         }
         Applied applied = catalog.apply(commit.logIndex(), commit.command());
         passed.accept(commit.logIndex());
-        listeners.forEach(listener -> listener.accept(applied));
+        listeners.forEach(listener -> listener.accept(applied, commit.command()));
         FailPoint.CATALOG_APPLIED.pass();
         if (applied.result() == Result.UNREADABLE) {
             log.atWarn().addKeyValue("logIndex", commit.logIndex()).log("skipped an unreadable log entry");

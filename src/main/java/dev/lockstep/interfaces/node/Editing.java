@@ -35,14 +35,8 @@ public record Editing(
         FolderReplica replica = replication.replica();
         ContentSearch search = replication.search();
         ReadPoint readPoint = new ReadPoint(agreement.consensus(), catalog);
-        Edits edits = new Edits(
-                catalog,
-                readPoint,
-                replication.transfer(),
-                search,
-                contents,
-                replica,
-                new FolderObstacles(storage.folder()));
+        Edits edits =
+                new Edits(catalog, readPoint, search, contents, replica, new FolderObstacles(storage.folder()), "");
         BooleanSupplier isLastChangeKnown = () -> agreement.members().formats().mayPropose(CommandCodec.LAST_CHANGE);
         return new Editing(
                 edits,

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.node;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.periodic.Futures;
@@ -23,8 +24,6 @@ public record HolderSurvey(NodeId self, PeerLink link, ContentSearch search, His
         implements Departure.Survey {
     public static final String WITHOUT = Transfer.PREFIX + "without";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    /// The error message that a peer returns if its Lockstep version is too old to support the [#WITHOUT] call.
-    private static final String UNKNOWN_CALL = "no such call: " + WITHOUT;
 
     @Override
     public Set<NodeId> answering(List<NodeId> voters) {
@@ -42,7 +41,7 @@ public record HolderSurvey(NodeId self, PeerLink link, ContentSearch search, His
             return Optional.of(
                     new Departure.Holdings(one.getLogIndex(), one.getFew(), one.getLast(), one.getLastFilesList()));
         } catch (IOException unanswered) {
-            return String.valueOf(unanswered.getMessage()).contains(UNKNOWN_CALL)
+            return ErrorCode.of(unanswered) == ErrorCode.UNKNOWN_CALL
                     ? Optional.empty()
                     : Optional.of(Departure.Holdings.UNKNOWN);
         }

@@ -120,6 +120,7 @@ public final class Node implements AutoCloseable {
                 : new LeasePermission(Machine.real().proc()).lack(config.folder());
         noLeases.ifPresent(why -> life.tell("warning: " + why));
 
+        logEvents(life);
         FirstImport firstImport = firstImport();
         firstImport.begin(storage.stores().index());
         replication.begin(run, storage, agreement.driver());
@@ -144,6 +145,15 @@ public final class Node implements AutoCloseable {
         life.paced("first-import", () -> firstImport.watch(replica));
         life.paced("catch-up", editing.owners().first(extended.first(replication.catchUp()::round)));
         this.duties = new MemberDuties(run, endpoint, agreement).begin(replication, upkeep.holders());
+    }
+
+    private void logEvents(Lifecycle life) {
+        EventLog.started(config.node());
+        EventLog events = new EventLog(storage.catalog(), replication.catchUp()::isDone);
+        agreement.driver().listens(events::applied);
+        life.atClose(events::summarize);
+        life.every("event-log", EventLog.SEE_EVERY, () -> events.see(consensus.status(), consensus.members()));
+        life.every("event-summary", EventLog.SUMMARIZE_EVERY, events::summarize);
     }
 
     /// Stops the node because of a fatal error in an external component, such as the API server.
@@ -209,8 +219,7 @@ public final class Node implements AutoCloseable {
         return agreement.questions();
     }
 
-    /// Registers a service for remote calls from other members. The service receives each call whose method name
-    /// begins with `prefix`.
+    /// Registers a service for the calls from other members whose method name begins with `prefix`.
     public void serve(String prefix, PeerCalls.Service service) {
         endpoint.port().serve(prefix, service);
     }
@@ -224,11 +233,10 @@ public final class Node implements AutoCloseable {
 
     /// @param listener receives each commit on the thread that applies commits, and must not block
     public void listens(Consumer<Applied> listener) {
-        agreement.driver().listens(listener);
+        agreement.driver().listens((applied, _) -> listener.accept(applied));
     }
 
-    /// Replicates the deletions that the node has held back as a safety measure. Call this when an administrator
-    /// has confirmed the deletions.
+    /// Replicates the deletions that the node has held back, once an administrator has confirmed them.
     public void resumeDeletions() throws IOException {
         if (status().olderFolder()) {
             throw new IOException("the folder of " + id() + " was restored to an older state: run either lockstep"
@@ -283,7 +291,6 @@ public final class Node implements AutoCloseable {
         return consensus.status().hasQuorum();
     }
 
-    /// Returns whether this node is a witness, which votes but has no copy of the folder.
     public boolean isWitness() {
         return run.terms().isWitness();
     }
@@ -317,14 +324,12 @@ public final class Node implements AutoCloseable {
         return ignoreCheck;
     }
 
-    /// Returns the longest time that the folder's control loop has spent on one task; see
-    /// [dev.lockstep.replication.replica.core.LongestTask].
+    /// See [dev.lockstep.replication.replica.core.LongestTask].
     public Duration longestTask() {
         return replica.times().longestTask().get();
     }
 
-    /// Returns how many file transfers fell back to remote procedure calls, because the streaming connection
-    /// failed or could not be opened.
+    /// Returns how many file transfers fell back to remote procedure calls, because streaming failed.
     public long streamFallbacks() {
         return replication.transfer().streamFallbacks();
     }
@@ -383,6 +388,7 @@ public final class Node implements AutoCloseable {
                 PathProblem.of(folder.changing()),
                 ignoreCheck.after(PathProblem.of(folder.unsupported())),
                 folder.ownersUnset(),
+                PathProblem.of(folder.droppedBits()),
                 places.stream().map(OwnPlace::of).toList(),
                 LoosePlace.of(places),
                 noLeases.orElse(null),
@@ -394,8 +400,10 @@ public final class Node implements AutoCloseable {
                 storage.catalog().read(view -> view.fileBytes()),
                 watch.isOk() ? "ok" : "degraded",
                 watch.degraded(),
+                watch.isOk() ? null : watch.code().text(),
                 watch.directories(),
                 folder.deletionsHalted(),
+                folder.deletionsHalted() == null ? null : folder.haltCode().text(),
                 folder.missing(),
                 folder.isOlder(),
                 log.hasQuorum(),
@@ -428,6 +436,9 @@ public final class Node implements AutoCloseable {
     }
 
     private CatchUpStatus progress(ReplicaStatus folder) {
+        if (!replication.catchUp().isDone()) {
+            return CatchUpStatus.UNKNOWN;
+        }
         long receivedBytes = replication.transfer().receiving().stream()
                 .mapToLong(Receiving::receivedBytes)
                 .sum();

@@ -82,9 +82,7 @@ record Replication(
                 log,
                 members.formats()::encode,
                 () -> members.formats().mayPropose(CommandCodec.DATABASES));
-        // The replica and the inotify watch need references to each other. The replica therefore gets the
-        // watch through a future. This is safe, because neither object calls the other before both have
-        // started.
+        // The replica and the watch refer to each other. Neither calls the other before both have started.
         CompletableFuture<FolderWatch> later = new CompletableFuture<>();
         FolderReplica replica = replica(run, storage.stores(), link, later::resultNow);
         FolderWatch watch = life.add(FolderWatch.open(
@@ -99,7 +97,7 @@ record Replication(
                 replica,
                 watch,
                 transfer,
-                new ContentSearch(run.node(), voters, questions::others, questions::call, storage.contents(), transfer),
+                new ContentSearch(run.node(), questions::others, questions::call, storage.contents(), transfer),
                 lines,
                 new CatchUp(agreement.consensus(), replica::handledIndex, replica::caughtUp),
                 start);
@@ -123,14 +121,15 @@ record Replication(
                 new FolderReplica.Watching(
                         () -> watch.get().drain(),
                         listed -> watch.get().listed(listed),
-                        made -> watch.get().watchEmpty(made)),
+                        made -> watch.get().watchEmpty(made),
+                        directory -> watch.get().refresh(directory)),
                 FolderReplica.Thresholds.USUAL);
         life.atClose(() -> run.lastRun().end(replica));
         return life.add(replica);
     }
 
     void begin(ThisRun run, Storage storage, CatalogDriver driver) throws InterruptedException {
-        watch.start();
+        watch.start(replica.watchScope());
         replica.prefer(run.terms().precedence());
         replica.start(run.lastRun().previousRun(), run.lastRun()::synced);
         run.life().every("marker", MarkerKeeper.CHECK_EVERY, storage.keeper()::tryToRestore);

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.node;
 
+import dev.lockstep.base.failure.CodedException;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.naming.LinkTargets;
 import dev.lockstep.cluster.catalog.Catalog;
@@ -7,6 +8,7 @@ import dev.lockstep.cluster.members.Members;
 import dev.lockstep.cluster.members.PeerQuestions;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.history.lock.LockHandover;
+import dev.lockstep.history.lock.LockLeases;
 import dev.lockstep.history.lock.Locks;
 import dev.lockstep.history.verify.Barrier;
 import dev.lockstep.history.verify.CatalogComparison;
@@ -55,7 +57,6 @@ public final class Verification {
         this.barrier = new Barrier(
                 run.node(), agreement.consensus(), replica, replication.watch(), withFolder, members::isReader);
         this.locks = new Locks(
-                run.node(),
                 storage.catalog(),
                 agreement.consensus(),
                 agreement.progress(),
@@ -64,11 +65,12 @@ public final class Verification {
                         barrier,
                         new LinkTargets(Bytes.utf8(storage.folder().location().toString()))),
                 members,
-                agreement.withWitness());
+                agreement.withWitness(),
+                new LockLeases(run.node(), System::nanoTime, InstantSource.system()));
         this.deepVerify = new DeepVerify(run.node(), scrub, questions, run.life()::fail);
         this.folders = new FolderComparison(
                 barrier,
-                run.terms().isWitness() ? audit::catalogOnly : audit::tree,
+                run.terms().isWitness() ? _ -> audit.catalogOnly() : audit::tree,
                 () -> storage.catalog().read(Catalog.View::entries),
                 deepVerify,
                 questions);
@@ -80,7 +82,10 @@ public final class Verification {
                 replica,
                 withFolder,
                 new PathReport.Surroundings(
-                        rules, () -> agreement.consensus().status().hasQuorum(), replication.transfer()::receiving));
+                        rules,
+                        () -> agreement.consensus().status().hasQuorum(),
+                        agreement.consensus()::readIndex,
+                        replication.transfer()::receiving));
         this.own = new SelfCheckRunner(
                 run,
                 storage.stores(),
@@ -99,22 +104,17 @@ public final class Verification {
         life.every("catalog-comparison", CatalogComparison.ASK_EVERY, () -> catalogs.compare(peers, life::fail));
     }
 
-    private Bytes serve(String method, Bytes request) throws IOException {
-        try {
-            return switch (method) {
-                case Barrier.PLACED -> barrier.placed(request);
-                case Gathering.COMMITTED -> barrier.gathering().committed(request);
-                case DeepVerify.DEEP -> deepVerify.serve(request);
-                case CatalogComparison.DIGESTS -> catalogs.encode();
-                case EditTrace.TRACE -> trace.answer(request);
-                case PathReport.STATE -> paths.answer(request);
-                case FolderComparison.TREE -> folders.tree(request);
-                default -> throw new IOException("no such call: " + method);
-            };
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new IOException("stopping", interrupted);
-        }
+    private Bytes serve(String method, Bytes request) throws IOException, InterruptedException {
+        return switch (method) {
+            case Barrier.PLACED -> barrier.placed(request);
+            case Gathering.COMMITTED -> barrier.gathering().committed(request);
+            case DeepVerify.DEEP -> deepVerify.serve(request);
+            case CatalogComparison.DIGESTS -> catalogs.encode();
+            case EditTrace.TRACE -> trace.answer(request);
+            case PathReport.STATE -> paths.answer(request);
+            case FolderComparison.TREE -> folders.tree(request);
+            default -> throw CodedException.unknownCall(method);
+        };
     }
 
     public Barrier barrier() {

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.overview;
 
+import dev.lockstep.base.text.Words;
 import dev.lockstep.interfaces.node.status.CatchUpStatus;
 
 /// Formats the progress of a node that is catching up, for `join`, `status` and the dashboard.

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.overview;
 
+import dev.lockstep.base.text.Words;
 import dev.lockstep.base.wire.Wire;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.overview;
 
+import dev.lockstep.base.failure.CodedException;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
@@ -11,6 +12,7 @@ import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.consensus.PeerCalls.Caller;
 import dev.lockstep.cluster.members.PeerQuestions;
 import dev.lockstep.interfaces.node.Node;
+import dev.lockstep.interfaces.node.status.Finding;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import dev.lockstep.interfaces.overview.MemberFacts.Speed;
 import java.io.IOException;
@@ -28,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,9 +53,6 @@ public final class ClusterOverview implements AutoCloseable {
     private static final long OLD_NANOS = Duration.ofSeconds(5).toNanos();
     /// If a member has answered within this time, a single failed call does not mark the member as unresponsive.
     private static final long HEARD_LATELY_MILLIS = 2_500;
-    /// The interval at which the members are polled while no client requests the cluster state. Without this
-    /// polling, the node would not know when a member stopped responding.
-    private static final Duration IDLE_EVERY = Duration.ofSeconds(15);
 
     private static final long HOOKS_KEPT_MILLIS = 60_000;
 
@@ -62,7 +62,7 @@ public final class ClusterOverview implements AutoCloseable {
     private final InstantSource clock;
     private final long sinceMillis;
     private final Periodic idle;
-    private Duration idlePause = Duration.ofMillis(100);
+    private final HealthWatch watch;
 
     private final Map<NodeId, Heard> heard = new HashMap<>();
     /// The members whose latest call failed.
@@ -72,8 +72,6 @@ public final class ClusterOverview implements AutoCloseable {
     private final Set<NodeId> overdue = new HashSet<>();
 
     private final StallDetector standstills = new StallDetector();
-    /// Whether a reader has to poll the members once, because somebody relies on [#silentMembers].
-    private volatile boolean isPollWanted;
 
     private long burstPlaced;
     private long burstChanges;
@@ -120,20 +118,22 @@ public final class ClusterOverview implements AutoCloseable {
         this.node = node;
         this.clock = clock;
         this.sinceMillis = clock.millis();
-        this.idle = Periodic.paced("overview", this::askUnprompted, node::fail);
+        this.watch = new HealthWatch(node, this);
+        this.idle = Periodic.paced("overview", watch::round, node::fail);
         node.serve(PREFIX, this::serve);
         idle.start();
     }
 
     private Bytes serve(Caller caller, String method, Bytes request) throws IOException {
         if (!method.equals(REPORT)) {
-            throw new IOException("no such call: " + method);
+            throw CodedException.unknownCall(method);
         }
         return Messages.encode(ownReport(node.status()));
     }
 
     private Wire.NodeReport ownReport(NodeStatus status) {
         return OwnReport.of(status, failingHooks()).toBuilder()
+                .mergeFrom(watch.report())
                 .setFetchedBytes(node.lines().fetchedBytes())
                 .setIsCallingInVain(node.lines().hasRecentCallTimeout())
                 .build();
@@ -159,7 +159,7 @@ public final class ClusterOverview implements AutoCloseable {
 
     /// Returns a new set of the members whose latest call timed out. This method waits for no call.
     public synchronized Set<NodeId> silentMembers() {
-        isPollWanted = true;
+        watch.pollOnce();
         return new HashSet<>(overdue);
     }
 
@@ -191,23 +191,25 @@ public final class ClusterOverview implements AutoCloseable {
         }
         if (isMine) {
             try {
-                answer.complete(ask(patience));
+                answer.complete(ask(node.members().all(), patience));
             } catch (RuntimeException failed) {
                 answer.completeExceptionally(failed);
             } finally {
-                // If an Error was thrown, the future is still incomplete. Cancel it, so that the other clients
-                // stop waiting.
+                // After an Error, the future is still incomplete, and the other clients would keep waiting.
                 answer.cancel(false);
             }
         }
         return answer.join();
     }
 
-    /// Returns the current state of the cluster, or empty if this node is too busy to produce its own report in
-    /// time.
+    /// Returns empty if this node is too busy to produce its own report in time.
     Optional<ClusterFacts> factsInTime() {
+        return inTime(this::freshFacts);
+    }
+
+    private static Optional<ClusterFacts> inTime(Supplier<ClusterFacts> facts) {
         try {
-            return Optional.of(freshFacts());
+            return Optional.of(facts.get());
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof TimeoutException) {
                 return Optional.empty();
@@ -216,26 +218,17 @@ public final class ClusterOverview implements AutoCloseable {
         }
     }
 
-    /// Polls the members in the background, and returns the delay until the next poll. Polling is frequent after
-    /// startup, until this node knows which format of the Raft log each member can read. The node needs that
-    /// information before it can use newer log features.
-    private Optional<Duration> askUnprompted() {
-        List<Member> behind = node.members().formats().behind();
-        // A reader (a non-voting member) does not poll all members. Otherwise, every reader would call every
-        // other reader.
-        if (idlePause.equals(IDLE_EVERY) && (isPollWanted || !node.members().isReader(node.id()))) {
-            isPollWanted = false;
-            var _ = factsInTime();
-        } else {
-            behind.forEach(this::askFormat);
-        }
-        Duration longer = idlePause.multipliedBy(3).dividedBy(2);
-        boolean isKnown = behind.isEmpty() && !node.members().all().isEmpty();
-        idlePause = isKnown || longer.compareTo(IDLE_EVERY) > 0 ? IDLE_EVERY : longer;
-        return Optional.of(idlePause);
+    /// Like [#factsInTime], but asks no other member.
+    Optional<ClusterFacts> ownFacts() {
+        return inTime(() -> ask(List.of(), PATIENCE));
     }
 
-    private void askFormat(Member member) {
+    /// Returns the findings of the latest background poll. This method waits for nothing.
+    public List<Finding> findings() {
+        return watch.findings();
+    }
+
+    void askFormat(Member member) {
         var _ = node.questions()
                 .call(member.node(), REPORT, Bytes.EMPTY, CALL_TIMEOUT)
                 .thenAccept(report -> node.members()
@@ -246,10 +239,10 @@ public final class ClusterOverview implements AutoCloseable {
                                         .getReadsFormat()));
     }
 
-    private ClusterFacts ask(Duration patience) {
+    private ClusterFacts ask(List<Member> members, Duration patience) {
         NodeId self = node.id();
         List<CompletableFuture<Void>> answers = new ArrayList<>();
-        for (Member member : node.members().all()) {
+        for (Member member : members) {
             if (!member.node().equals(self)) {
                 CompletableFuture<Void> answer = node.questions()
                         .call(member.node(), REPORT, Bytes.EMPTY, CALL_TIMEOUT)
@@ -362,7 +355,7 @@ public final class ClusterOverview implements AutoCloseable {
         }
         boolean isSlow = !isAnswering
                 && overdue.contains(member.node())
-                && ((last != null && nowMillis - heardMillis < HEARD_LATELY_MILLIS)
+                && ((heardMillis > sinceMillis && nowMillis - heardMillis < HEARD_LATELY_MILLIS)
                         || node.lines().hasAnswered(member.node(), Duration.ofMillis(HEARD_LATELY_MILLIS)));
         long committed = heard.values().stream()
                 .mapToLong(one -> one.report().getCommittedIndex())

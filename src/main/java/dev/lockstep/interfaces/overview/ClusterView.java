@@ -2,7 +2,9 @@ package dev.lockstep.interfaces.overview;
 
 import dev.lockstep.base.model.Build;
 import dev.lockstep.base.wire.Wire;
+import dev.lockstep.interfaces.node.status.Finding;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The state of the cluster, in the form that the API returns.
@@ -27,6 +29,7 @@ public record ClusterView(
         boolean isRedundant,
         long committed,
         Verdict verdict,
+        List<Finding> findings,
         ClusterHistory history,
         List<LargeTransfer> transfers,
         List<OfferedPlace> offeredPlaces,
@@ -35,6 +38,15 @@ public record ClusterView(
     public static final String HIDDEN = "only administrators see this";
 
     public ClusterView {
+        // A node before version 1.2 reports only its verdict.
+        Finding only = new Finding(
+                verdict.kind(),
+                verdict.tone(),
+                Objects.toString(verdict.node(), "cluster"),
+                verdict.title(),
+                verdict.text(),
+                verdict.steps());
+        findings = findings.isEmpty() && only.needsAction() ? List.of(only) : List.copyOf(findings);
         transfers = List.copyOf(transfers);
         offeredPlaces = List.copyOf(offeredPlaces);
         nodes = List.copyOf(nodes);
@@ -79,6 +91,10 @@ public record ClusterView(
             @Nullable Integer watchedDirectories,
             @Nullable Integer unsupported) {}
 
+    public List<String> silent() {
+        return nodes.stream().filter(row -> !row.answers()).map(Row::node).toList();
+    }
+
     static ClusterView of(ClusterFacts facts) {
         MemberBuild own = MemberBuild.of(facts.node(), OwnReport.BUILD);
         return new ClusterView(
@@ -94,6 +110,7 @@ public record ClusterView(
                 facts.areAllHeld(),
                 facts.committed(),
                 Verdict.of(facts),
+                ClusterFindings.of(facts).stream().map(FindingDraft::finding).toList(),
                 ClusterHistory.of(facts),
                 LargeTransfer.of(facts),
                 OfferedPlace.of(facts),

@@ -2,6 +2,7 @@ package dev.lockstep.interfaces.overview;
 
 import dev.lockstep.base.periodic.Periodic;
 import dev.lockstep.interfaces.node.Node;
+import dev.lockstep.interfaces.node.status.Finding;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,11 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class EventStream implements AutoCloseable {
     private static final Duration COMMITS_EVERY = Duration.ofMillis(500);
     private static final Duration CLUSTER_EVERY = Duration.ofSeconds(1);
-    /// The maximum interval between two messages with the cluster state. These messages also serve as a
-    /// keepalive.
+    /// The messages with the cluster state also serve as a keepalive.
     private static final long CLUSTER_EVERY_NANOS = Duration.ofSeconds(15).toNanos();
-    /// How long the stream keeps running without subscribers, so that a subscriber that reconnects misses no
-    /// events.
+    /// How long the stream runs without subscribers, so that a subscriber that reconnects misses no events.
     private static final long LINGER_NANOS = Duration.ofMinutes(1).toNanos();
 
     private static final int SUBSCRIBERS_MAX = 256;
@@ -71,9 +70,9 @@ public final class EventStream implements AutoCloseable {
     /// The fields of the cluster state that are compared to decide whether a new message is needed. Counters that
     /// change constantly are omitted.
     private record Gist(
+            List<String> findings,
             String kind,
             String tone,
-            @Nullable String node,
             @Nullable Long done,
             List<String> tones,
             List<LargeTransfer> transfers,
@@ -81,9 +80,9 @@ public final class EventStream implements AutoCloseable {
         static Gist of(ClusterView view) {
             Verdict verdict = view.verdict();
             return new Gist(
+                    view.findings().stream().map(Finding::key).toList(),
                     verdict.kind(),
                     verdict.tone(),
-                    verdict.node(),
                     verdict.done(),
                     view.nodes().stream().map(ClusterView.Row::tone).toList(),
                     view.transfers(),
@@ -127,8 +126,6 @@ public final class EventStream implements AutoCloseable {
         this.failed = node::fail;
     }
 
-    /// Adds a subscriber.
-    ///
     /// @param after the id of the last message that the subscriber received. If all changes since that message
     ///     are still buffered, the subscriber gets these changes. Otherwise the subscriber gets the cluster state
     ///     and all buffered changes.

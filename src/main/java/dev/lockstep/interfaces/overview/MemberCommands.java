@@ -1,5 +1,7 @@
 package dev.lockstep.interfaces.overview;
 
+import dev.lockstep.interfaces.node.status.Finding.Advice;
+
 /// Builds the commands that the [Verdict] recommends for one member. A server is reached with `ssh`, and a
 /// Kubernetes pod with `kubectl`.
 record MemberCommands(MemberFacts member, ClusterFacts facts) {
@@ -19,31 +21,31 @@ record MemberCommands(MemberFacts member, ClusterFacts facts) {
     /// Returns the advice for a member that does not answer.
     ///
     /// @param text the advice for a server, without the final punctuation
-    Verdict.Advice start(String text) {
+    Advice start(String text) {
         if (facts.podNamespace().isPresent()) {
-            return new Verdict.Advice(
+            return new Advice(
                     "Check the machine " + member.node() + " and its Lockstep pod:",
                     "kubectl --namespace " + facts.podNamespace().get()
                             + " get pods --output wide --field-selector spec.nodeName=" + member.node(),
                     null);
         }
         return member.isOnLoopback()
-                ? Verdict.Advice.of(text + ".")
-                : new Verdict.Advice(text + ":", "ssh " + member.address().host() + " " + RESTART, null);
+                ? Advice.of(text + ".")
+                : new Advice(text + ":", "ssh " + member.address().host() + " " + RESTART, null);
     }
 
-    Verdict.Advice replace() {
+    Advice replace() {
         return facts.podNamespace().isPresent()
-                ? new Verdict.Advice(
+                ? new Advice(
                         "If the machine will not return, delete its Node object:",
                         "kubectl delete node " + member.node(),
                         null)
-                : new Verdict.Advice("If its disk is lost, replace the node.", null, "nodes/" + member.node());
+                : new Advice("If its disk is lost, replace the node.", null, "nodes/" + member.node());
     }
 
-    static Verdict.Advice addServer(ClusterFacts facts) {
+    static Advice addServer(ClusterFacts facts) {
         return facts.podNamespace().isPresent()
-                ? Verdict.Advice.of("Add a machine to the Kubernetes cluster. It joins automatically.")
-                : new Verdict.Advice("Add another server:", "lockstep invite", "nodes");
+                ? Advice.of("Add a machine to the Kubernetes cluster. It joins automatically.")
+                : new Advice("Add another server:", "lockstep invite", "nodes");
     }
 }

@@ -1,6 +1,8 @@
 package dev.lockstep.interfaces.overview;
 
+import dev.lockstep.base.text.Words;
 import dev.lockstep.base.wire.Wire;
+import dev.lockstep.interfaces.node.status.Severity;
 import org.jspecify.annotations.Nullable;
 
 /// A short description of the state of one member, for the node tables of `lockstep status` and the dashboard.
@@ -9,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /// @param note further details, or null if there are none
 record MemberCondition(Severity tone, String why, @Nullable String note) {
     private static final int MANY = 1_000;
-    private static final long JUST_MILLIS = 600_000;
 
     static MemberCondition of(MemberFacts member, ClusterFacts cluster) {
         Wire.NodeReport report = member.report();
@@ -21,11 +22,10 @@ record MemberCondition(Severity tone, String why, @Nullable String note) {
                     "no answer for " + since,
                     behind == 0 ? null : Words.count(behind, "change") + " behind");
         }
-        if (cluster.isStalled(member)) {
-            return new MemberCondition(
-                    Severity.LATER,
-                    "replication stalled",
-                    "no data transferred for " + Words.duration(member.motion().stillMillis()));
+        for (FindingDraft finding : MemberFindings.of(member, cluster)) {
+            if (finding.condition != null) {
+                return finding.condition;
+            }
         }
         if (member.motion().isSlow()) {
             return new MemberCondition(Severity.BUSY, "slow", "the network link or the machine is busy");
@@ -35,41 +35,6 @@ record MemberCondition(Severity tone, String why, @Nullable String note) {
                     report.getPending() == 0 ? "waiting" : Words.count(report.getPending(), "change") + " to commit";
             return new MemberCondition(
                     Severity.BUSY, what, cluster.hasMajority() ? "no leader yet" : "no majority is reachable");
-        }
-        if (member.isFull()) {
-            return new MemberCondition(Severity.LATER, "disk full", entries(report.getToPlace()) + " pending");
-        }
-        if (member.isNearlyFull()) {
-            return new MemberCondition(
-                    Severity.LATER, "disk nearly full", Words.bytes(report.getFreeBytes()) + " free");
-        }
-        if (member.hasLoosePlace()) {
-            int loose = report.getLoosePlaces();
-            String directories = Words.digits(loose) + (loose == 1 ? " directory" : " directories");
-            return new MemberCondition(
-                    Severity.LATER, "not replicating " + directories + " added with lockstep place", null);
-        }
-        if (member.isHalted()) {
-            return new MemberCondition(
-                    Severity.LATER,
-                    "deletions halted",
-                    report.getIsFolderOlder()
-                            ? "folder restored to an older state"
-                            : report.getMissing() == 0
-                                    ? report.getDeletionsHalted()
-                                    : entries(report.getMissing()) + " missing");
-        }
-        if (member.isRefused()) {
-            return new MemberCondition(
-                    Severity.LATER, entries(report.getRefused()) + " cannot be written", report.getRefusal());
-        }
-        if (member.hasWatchProblem()) {
-            return new MemberCondition(Severity.LATER, "detects some changes late", report.getWatchProblem());
-        }
-        if (report.getFailingHooksCount() > 0) {
-            String names = String.join(", ", report.getFailingHooksList());
-            return new MemberCondition(
-                    Severity.LATER, "a hook fails", names + "; run lockstep hooks on that server for details");
         }
         return working(member, cluster, behind);
     }
@@ -102,7 +67,9 @@ record MemberCondition(Severity tone, String why, @Nullable String note) {
                     ? entries(report.getToPlace()) + " to write"
                     : Words.count(behind, "change") + " behind";
             return new MemberCondition(
-                    Severity.BUSY, why, upMillis < JUST_MILLIS ? "started " + Words.duration(upMillis) + " ago" : null);
+                    Severity.BUSY,
+                    why,
+                    upMillis < ProgressFindings.JUST_MILLIS ? "started " + Words.duration(upMillis) + " ago" : null);
         }
         if (!member.votes() && !cluster.isReader(member)) {
             return new MemberCondition(Severity.BUSY, "joining", null);

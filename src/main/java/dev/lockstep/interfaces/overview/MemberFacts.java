@@ -1,22 +1,22 @@
 package dev.lockstep.interfaces.overview;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import dev.lockstep.base.failure.ErrorCode;
+import dev.lockstep.base.failure.OlderTexts;
 import dev.lockstep.base.model.Address;
+import dev.lockstep.base.text.Words;
 import dev.lockstep.base.wire.Wire;
 import dev.lockstep.interfaces.node.status.CatchUpStatus;
-import dev.lockstep.interfaces.node.status.NodeStatus;
 import java.util.List;
 import java.util.Set;
 
 /// The state of one member, as this node sees it.
 ///
-/// @param votes whether the member is a voter
 /// @param isAnswering whether the member answered the latest call, or is reachable but slow
 /// @param heardMillis the time of the member's latest report, in milliseconds since 1970
 /// @param report the member's latest report, or the default instance if no report has arrived
 /// @param pace the member's throughput between its last two reports
 /// @param busyMillis how long the member has been continuously busy, according to its reports
-/// @param motion whether the member is slow or stalled
 record MemberFacts(
         String node,
         Address address,
@@ -27,8 +27,7 @@ record MemberFacts(
         Speed pace,
         long busyMillis,
         Motion motion) {
-    /// A busy node is reported as behind only if it lags by more than this number of commits, because some lag is
-    /// normal.
+    /// Some lag is normal, so a busy node is reported as behind only above this number of commits.
     private static final int LAG_MIN = 100;
 
     private static final int LAG_MANY = 2_000;
@@ -37,10 +36,18 @@ record MemberFacts(
 
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1", "localhost");
 
-    /// The text fields of a status report that every user may see, because these fields never contain a file
-    /// name.
-    private static final Set<String> HARMLESS =
-            Set.of("version", "commit", "role", "leader", "folder", "failing_hooks", "other_clusters", "pod");
+    /// The text fields of a report that every user may see, because they never contain a file name.
+    private static final Set<String> HARMLESS = Set.of(
+            "version",
+            "commit",
+            "halt_code",
+            "watch_code",
+            "role",
+            "leader",
+            "folder",
+            "failing_hooks",
+            "other_clusters",
+            "pod");
 
     /// The rate at which a member writes to its folder.
     ///
@@ -67,6 +74,7 @@ record MemberFacts(
     /// [Verdict], because the verdict quotes these texts.
     MemberFacts withoutReasons() {
         Wire.NodeReport.Builder shown = report.toBuilder();
+        report.getConditionsMap().keySet().forEach(code -> shown.putConditions(code, ClusterView.HIDDEN));
         for (FieldDescriptor field : report.getAllFields().keySet()) {
             if (field.getJavaType() == FieldDescriptor.JavaType.STRING && !HARMLESS.contains(field.getName())) {
                 shown.setField(field, field.isRepeated() ? List.of() : ClusterView.HIDDEN);
@@ -79,8 +87,7 @@ record MemberFacts(
         return !report.getVersion().isEmpty();
     }
 
-    /// Returns whether the member has a loopback address. All members then run on one machine, so the suggested
-    /// commands do not need `ssh`.
+    /// With a loopback address, all members run on one machine, so the suggested commands need no `ssh`.
     boolean isOnLoopback() {
         return LOOPBACK.contains(address.host());
     }
@@ -89,13 +96,14 @@ record MemberFacts(
         return isAnswering && report.getIsDiskFull();
     }
 
-    /// Returns whether the disk is nearly full, even after old versions have been pruned.
-    boolean isNearlyFull() {
-        return isAnswering && !isFull() && NodeStatus.isNearlyFull(report.getDiskBytes(), report.getFreeBytes());
+    ErrorCode haltCode() {
+        String code = report.getHaltCode();
+        return code.isEmpty() ? OlderTexts.ofHalt(report.getDeletionsHalted()) : ErrorCode.parse(code);
     }
 
-    boolean hasLoosePlace() {
-        return isAnswering && report.getLoosePlaces() > 0;
+    ErrorCode watchCode() {
+        String code = report.getWatchCode();
+        return code.isEmpty() ? OlderTexts.ofWatch(report.getWatchProblem()) : ErrorCode.parse(code);
     }
 
     boolean isHalted() {
@@ -107,8 +115,8 @@ record MemberFacts(
         return isAnswering && !report.getIsDiskFull() && report.getRefused() > 0;
     }
 
-    boolean hasWatchProblem() {
-        return isAnswering && !report.getWatchProblem().isEmpty();
+    static String names(List<MemberFacts> members) {
+        return Words.list(members.stream().map(MemberFacts::node).toList());
     }
 
     /// Returns the number of commits that have not been written to the member's folder.
@@ -135,8 +143,7 @@ record MemberFacts(
                 && progress().isIncomplete();
     }
 
-    /// Returns the catch-up progress. All numbers are zero if the member is not catching up or runs an older
-    /// version.
+    /// All numbers are zero if the member is not catching up or runs an older version.
     CatchUpStatus progress() {
         Wire.NodeReport.CatchingUp one = report.getCatchingUp();
         return new CatchUpStatus(

@@ -1,16 +1,19 @@
 package dev.lockstep.interfaces.overview;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Build;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
-import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.interfaces.node.status.CatchUpStatus;
+import dev.lockstep.interfaces.node.status.FindingCode;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import dev.lockstep.interfaces.node.status.OwnPlace;
+import dev.lockstep.interfaces.node.status.UndoneStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -22,6 +25,8 @@ final class OwnReport {
             .setCommit(Build.COMMIT)
             .setReadsFormat(CommandCodec.FORMAT)
             .build();
+
+    private static final int EXAMPLES_MAX = 10;
 
     private OwnReport() {}
 
@@ -51,7 +56,7 @@ final class OwnReport {
                 .setRefused(Math.min(status.toPlace(), refused.size()))
                 .setRefusal(refused.isEmpty() ? "" : refused.getFirst().reason())
                 .setIsDiskFull(
-                        refused.stream().anyMatch(problem -> problem.reason().contains(Errno.NO_SPACE.text())))
+                        refused.stream().anyMatch(problem -> ErrorCode.parse(problem.code()) == ErrorCode.NO_SPACE))
                 .setDeletionsHalted(Objects.requireNonNullElse(status.deletionsHalted(), ""))
                 .setLoosePlaces(status.loosePlaces().size())
                 .setFewHolders(status.holders().tooFew())
@@ -65,8 +70,8 @@ final class OwnReport {
                                 ? ""
                                 : status.noRoom().getFirst().reason())
                 .setChanging(status.changing().size())
-                .setContestedDatabases(status.databases().contested().size())
-                .setDatabaseWarnings(status.databases().warnings().size())
+                .setHaltCode(Objects.toString(status.haltCode(), ""))
+                .setWatchCode(Objects.toString(status.watchCode(), ""))
                 .setReach(reach(status))
                 .setMissing(status.missing())
                 .setFolder(status.folder())
@@ -78,7 +83,45 @@ final class OwnReport {
                         report.setPod(pod.name()).setStaleMount(Objects.requireNonNullElse(pod.staleMount(), "")));
         Optional.ofNullable(status.catchingUp()).map(OwnReport::encode).ifPresent(report::setCatchingUp);
         addLists(report, status);
+        addConditions(report, status);
         return report.build();
+    }
+
+    private static void addConditions(Wire.NodeReport.Builder report, NodeStatus status) {
+        UndoneStatus undone = status.undone();
+        Map.of(
+                        FindingCode.DATABASE_CONTESTED,
+                        examples(status.databases().contested()),
+                        FindingCode.DATABASE_UNPROTECTED,
+                        examples(lines(status.databases().warnings())),
+                        FindingCode.BITS_DROPPED,
+                        examples(lines(status.droppedBits())),
+                        FindingCode.UNREADABLE,
+                        examples(lines(status.unreadable())),
+                        FindingCode.FOLDER_DAMAGED,
+                        examples(status.selfCheck().differences()),
+                        FindingCode.OWNERS_NOT_SET,
+                        status.ownersUnset(),
+                        FindingCode.NO_LEASES,
+                        Objects.toString(status.noLeases(), ""),
+                        FindingCode.CHANGES_REVERTED,
+                        undone.changes() > 0 ? undone.changesText() : "",
+                        FindingCode.REVERTED_COPIES_LARGE,
+                        undone.isLarge() ? undone.copiesText() : "")
+                .forEach((code, text) -> {
+                    if (!text.isEmpty()) {
+                        report.putConditions(code.text(), text);
+                    }
+                });
+    }
+
+    private static List<String> lines(List<PathProblem> problems) {
+        return problems.stream().map(one -> one.path() + ": " + one.reason()).toList();
+    }
+
+    private static String examples(List<String> all) {
+        int more = all.size() - EXAMPLES_MAX;
+        return String.join(". ", more > 0 ? all.subList(0, EXAMPLES_MAX) : all) + (more > 0 ? " (and more)" : "");
     }
 
     private static void addLists(Wire.NodeReport.Builder report, NodeStatus status) {

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.volumes;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.interfaces.volumes.NodeApi.Reading;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,20 +42,14 @@ final class VolumeRecords {
         }
     }
 
-    /// One attempt to change the metadata record of a volume. Each attempt begins by reading the record.
-    @FunctionalInterface
-    interface Attempt {
-        /// @return false if the attempt has to be repeated
-        boolean make() throws IOException;
-    }
-
     VolumeRecords(NodeApi node) {
         this.node = node;
     }
 
-    static void repeat(VolumeName name, Attempt attempt) throws IOException {
+    /// @param attempt reads and changes the metadata record of the volume, and returns false if it has to be repeated
+    static void repeat(VolumeName name, Io.Supplier<Boolean> attempt) throws IOException {
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
-            if (attempt.make()) {
+            if (attempt.get()) {
                 return;
             }
         }
@@ -78,8 +73,7 @@ final class VolumeRecords {
                 boolean isCurrent = known != null && known.revision().equals(one.getValue());
                 (isCurrent ? Optional.ofNullable(known) : read(one.getKey(), reading)).ifPresent(all::add);
             } catch (Damaged damaged) {
-                // Skip the damaged record. The damage is reported when a request refers to this particular
-                // volume.
+                // The damage is reported when a request refers to this volume.
             }
         }
         all.forEach(one -> listed.put(one.volume().name(), one));

@@ -44,7 +44,7 @@ public record DatabaseSteps(
         UndoneFiles undone,
         Background background,
         Decisions decisions,
-        Map<Inode, String> errors) {
+        Map<Inode, IOException> errors) {
     private static final String OPEN = "a program has this database open, so its copy on this server is out of date";
     private static final String FORKED =
             "another server has written to this database too, so the transactions from this server go to a conflict copy";
@@ -90,13 +90,9 @@ public record DatabaseSteps(
     }
 
     private boolean isImage(Entry entry, Location at) {
-        return mayBeDatabase(entry.content())
+        return DatabaseFiles.mayBeDatabase(entry.content())
                 && decisions.isImage().test(entry)
                 && !folder.rules().isPlain(at.path());
-    }
-
-    private static boolean mayBeDatabase(Content content) {
-        return content instanceof Content.File file && DatabaseFiles.isPossibleSize(file.sizeBytes());
     }
 
     /// Makes sure that a file which takes this name does not combine with the files of another database.
@@ -104,7 +100,9 @@ public record DatabaseSteps(
         if (path != null && next instanceof Content.File && live.recognition().isLocalCompanion(path)) {
             throw new IOException("the name belongs to a SQLite database on this server");
         }
-        if (path != null && mayBeDatabase(next) && live.recognition().isEnabled(path)) {
+        if (path != null
+                && DatabaseFiles.mayBeDatabase(next)
+                && live.recognition().isEnabled(path)) {
             removeOrphans(path);
         }
     }
@@ -140,7 +138,7 @@ public record DatabaseSteps(
             return new StepResult.Refused(at.path(), FORKED);
         }
         boolean isWritable = (item.stamp().mode() & 0200) != 0;
-        if (!(by.content() instanceof Content.File image) || !mayBeDatabase(image) || !isWritable) {
+        if (!(by.content() instanceof Content.File image) || !DatabaseFiles.mayBeDatabase(image) || !isWritable) {
             return close(item);
         }
         if (!contents.isStored(image.digest())) {
@@ -174,7 +172,7 @@ public record DatabaseSteps(
 
     /// Starts a worker that folds the companions in, and writes the image of `by` unless that is null.
     private @Nullable StepResult change(Item item, DatabaseFiles files, @Nullable Entry by) throws IOException {
-        String error = errors.remove(item.inode());
+        IOException error = errors.remove(item.inode());
         if (error != null || live.isBusy(item.inode())) {
             return error == null ? new StepResult.Pending() : new StepResult.Refused(files.path(), error);
         }
@@ -220,7 +218,7 @@ public record DatabaseSteps(
                         folder.index().databases().sync();
                         return Optional.of(database.update(source, mtimeNanos));
                     } catch (IOException failure) {
-                        errors.put(item.inode(), String.valueOf(failure.getMessage()));
+                        errors.put(item.inode(), failure);
                         return Optional.<DatabaseFiles.Stamps>empty();
                     }
                 },

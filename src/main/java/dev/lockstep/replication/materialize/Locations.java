@@ -1,5 +1,6 @@
 package dev.lockstep.replication.materialize;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Resolves a [DiskName] to its current path in the folder.
 public record Locations(Disk disk, FolderRoot folder) {
-    /// Returns the location of the name, or null if a directory above it is missing.
     public @Nullable Location of(DiskName diskName) {
         RelativePath path = path(diskName);
         return path == null ? null : new Location(folder, path, true);
@@ -32,17 +32,11 @@ public record Locations(Disk disk, FolderRoot folder) {
                 : folder.disks().reason(path);
     }
 
-    /// Returns the path of the name, or null if a directory above it is missing.
     public @Nullable RelativePath path(DiskName diskName) {
         return disk.path(diskName);
     }
 
-    interface Action {
-        StepResult run(Location at) throws IOException;
-    }
-
-    /// Runs an action at the location of a name, and converts an I/O error into a [StepResult].
-    StepResult act(DiskName diskName, Action action) {
+    StepResult act(DiskName diskName, Io.Function<Location, StepResult> action) {
         Location at = of(diskName);
         if (at == null) {
             return new StepResult.Changed(RelativePath.ROOT);
@@ -51,17 +45,17 @@ public record Locations(Disk disk, FolderRoot folder) {
         return obstacle == null ? act(at, action) : new StepResult.Refused(at.path(), obstacle);
     }
 
-    static StepResult act(Location at, Action action) {
+    static StepResult act(Location at, Io.Function<Location, StepResult> action) {
         try {
-            return action.run(at);
+            return action.apply(at);
         } catch (FolderException refused) {
             return switch (refused.errno()) {
                 case EXISTS, NOT_FOUND, NOT_DIRECTORY, IS_DIRECTORY, NOT_REGULAR, LOOP ->
                     new StepResult.Changed(at.path());
-                default -> new StepResult.Refused(at.path(), refused.reason());
+                default -> new StepResult.Refused(at.path(), refused.code(), refused.reason());
             };
         } catch (IOException refused) {
-            return new StepResult.Refused(at.path(), String.valueOf(refused.getMessage()));
+            return new StepResult.Refused(at.path(), refused);
         }
     }
 

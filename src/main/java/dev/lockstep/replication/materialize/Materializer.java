@@ -96,9 +96,9 @@ public final class Materializer {
         this.takenOut = doubtful.takenOut();
 
         this.appends = new Appends(index, observation, takenOut.contents(), owners.xattrs(), new HashSet<>());
-        this.removals = new Removals(index, observation, staging, doubtful, ignored);
-        this.removedTrees = new RemovedTrees(index, observation, locations, staging, removals, takenOut);
-        this.created = new NewEntries(index, observation, owners, locations, staging, ignored, databases);
+        this.removals = new Removals(folder, staging, doubtful, ignored);
+        this.removedTrees = new RemovedTrees(folder, locations, staging, removals, takenOut);
+        this.created = new NewEntries(folder, locations, staging, ignored, databases);
         this.moves = new Moves(index, observation, locations, staging, created::place);
     }
 
@@ -115,7 +115,6 @@ public final class Materializer {
         index.write();
     }
 
-    /// Runs a step that changes an existing file or directory.
     public StepResult run(Step.OnItem step) {
         StepResult result = locations.act(step.item().diskName(), at -> {
             StepResult ofDatabase = databases.run(step, at);

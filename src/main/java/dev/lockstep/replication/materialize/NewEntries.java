@@ -25,6 +25,7 @@ import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.scan.observed.Observation;
+import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,17 +57,15 @@ public final class NewEntries {
     private record NewFile(Step.Create step, Staging.Staged file, IndexRecord record, Location at) {}
 
     NewEntries(
-            FolderIndex index,
-            Observation observation,
-            Owners owners,
+            ObservedFolder folder,
             Locations locations,
             Staging staging,
             Materializer.IgnoredContents ignored,
             DatabaseSteps databases) {
         this.databases = databases;
-        this.index = index;
-        this.observation = observation;
-        this.owners = owners;
+        this.index = folder.index();
+        this.observation = folder.observation();
+        this.owners = folder.owners();
         this.locations = locations;
         this.staging = staging;
         this.ignored = ignored;
@@ -83,9 +82,7 @@ public final class NewEntries {
         return results.getLast();
     }
 
-    /// Stages a file or symlink and adds it to the current batch.
-    ///
-    /// @return [StepResult.Done] if the file was added; [#reveal] then reports the final result
+    /// Adds a file or symlink to the current batch. If that succeeds, [#reveal] reports the final result.
     public StepResult stage(Step.Create step) {
         return locations.act(step.to(), at -> stage(step, at));
     }

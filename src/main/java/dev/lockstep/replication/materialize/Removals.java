@@ -16,6 +16,7 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.observed.Observation;
+import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.io.IOException;
 
 /// Removes deleted entries from the folder, and moves their files to the history. A file is removed under a
@@ -30,22 +31,15 @@ final class Removals {
 
     private final Staging staging;
     private final DoubtfulFiles doubtful;
-    private final DisplacedFiles takenOut;
     private final Materializer.IgnoredContents ignored;
     private long removed;
 
-    Removals(
-            FolderIndex index,
-            Observation observation,
-            Staging staging,
-            DoubtfulFiles doubtful,
-            Materializer.IgnoredContents ignored) {
-        this.index = index;
-        this.observation = observation;
+    Removals(ObservedFolder folder, Staging staging, DoubtfulFiles doubtful, Materializer.IgnoredContents ignored) {
+        this.index = folder.index();
+        this.observation = folder.observation();
 
         this.staging = staging;
         this.doubtful = doubtful;
-        this.takenOut = doubtful.takenOut();
         this.ignored = ignored;
     }
 
@@ -96,7 +90,7 @@ final class Removals {
         try {
             Renames.toFree(out, at);
         } catch (FolderException taken) {
-            takenOut.giveBack(out, path);
+            doubtful.takenOut().giveBack(out, path);
         }
     }
 
@@ -108,14 +102,13 @@ final class Removals {
         observation.settle(record.inode());
     }
 
-    /// Moves a file to the history after it was renamed from `path` in the folder to `out`.
     void keep(IndexRecord record, RelativePath path, Location out, Stamp stamp, boolean isCertain) throws IOException {
         if (!isCertain && record.content() instanceof Content.File file) {
             doubtful.add(new DoubtfulFiles.Displaced(out, file, record.id(), path), stamp);
         } else if (record.isSpare()) {
-            takenOut.keepSpare(record.content(), out, stamp);
+            doubtful.takenOut().keepSpare(record.content(), out, stamp);
         } else {
-            takenOut.keep(record.content(), out, stamp);
+            doubtful.takenOut().keep(record.content(), out, stamp);
         }
     }
 

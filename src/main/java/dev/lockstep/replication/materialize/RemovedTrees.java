@@ -14,6 +14,7 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.observed.Observation;
+import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -42,14 +43,9 @@ public final class RemovedTrees {
     private final Deque<Traversal> outside = new ArrayDeque<>();
 
     RemovedTrees(
-            FolderIndex index,
-            Observation observation,
-            Locations locations,
-            Staging staging,
-            Removals removals,
-            DisplacedFiles takenOut) {
-        this.index = index;
-        this.observation = observation;
+            ObservedFolder folder, Locations locations, Staging staging, Removals removals, DisplacedFiles takenOut) {
+        this.index = folder.index();
+        this.observation = folder.observation();
         this.locations = locations;
         this.staging = staging;
         this.removals = removals;
@@ -96,9 +92,6 @@ public final class RemovedTrees {
 
     // --- in the folder ---
 
-    /// Begins to check a tree.
-    ///
-    /// @param isDeleted tells whether the cluster has deleted a file of the tree
     public Check check(Inode top, Predicate<IndexRecord> isDeleted) {
         return new Check(new Traversal(Objects.requireNonNull(index.record(top))), isDeleted);
     }

@@ -1,13 +1,15 @@
 package dev.lockstep.replication.materialize;
 
+import dev.lockstep.base.failure.Causes;
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.Staging;
+import java.io.IOException;
 import java.util.Optional;
 
 /// The result of a step that changes the folder.
 public sealed interface StepResult {
-    /// The step has succeeded. The folder and the folder index were updated.
     record Done() implements StepResult {}
 
     /// The step did nothing, because the folder has changed since it was scanned.
@@ -29,5 +31,13 @@ public sealed interface StepResult {
     record Busy(RelativePath path) implements StepResult {}
 
     /// The step cannot run at present, for the given reason.
-    record Refused(RelativePath path, String reason) implements StepResult {}
+    record Refused(RelativePath path, ErrorCode code, String reason) implements StepResult {
+        Refused(RelativePath path, String reason) {
+            this(path, ErrorCode.OTHER, reason);
+        }
+
+        Refused(RelativePath path, IOException failure) {
+            this(path, ErrorCode.of(failure), Causes.message(failure));
+        }
+    }
 }

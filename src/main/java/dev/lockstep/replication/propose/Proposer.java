@@ -1,5 +1,6 @@
 package dev.lockstep.replication.propose;
 
+import dev.lockstep.base.failure.Causes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Limits;
@@ -297,10 +298,10 @@ public final class Proposer {
             flight.answer = "committed";
             return;
         }
-        flight.answer = String.valueOf(failure);
+        flight.answer = failure == null ? "failed" : Causes.message(failure);
         log.atDebug()
                 .addKeyValue("operation", flight.receipt.operation())
-                .addKeyValue("cause", String.valueOf(failure))
+                .addKeyValue("cause", flight.answer)
                 .log("proposal failed; will retry");
         planRetry(clock.getAsLong());
     }

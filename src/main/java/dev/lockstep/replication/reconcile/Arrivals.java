@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class Arrivals {
 
     private final Trees trees;
-    private final Set<EntryId> lacking;
     private final Predicate<EntryId> open;
     private final Reconciler.Scope scope;
     private final LinkTargets targets;
@@ -46,7 +45,6 @@ public final class Arrivals {
     /// @param folder the absolute path of the folder, which is needed to resolve absolute symlinks
     Arrivals(Trees trees, Reconciler.Scope scope, Predicate<EntryId> open, Bytes folder) {
         this.trees = trees;
-        this.lacking = scope.lacking();
         this.open = open;
         this.scope = scope;
         this.targets = new LinkTargets(folder);
@@ -97,7 +95,7 @@ public final class Arrivals {
     private boolean isAwaited(Map<EntryId, Long> lowest, EntryId directory, long logIndex) {
         if (first.isEmpty() && !scope.isMoreLacking()) {
             first.put(EntryId.ROOT, Long.MAX_VALUE);
-            lacking.forEach(this::enter);
+            scope.lacking().forEach(this::enter);
         }
         boolean isAwaited = scope.isMoreLacking() || lowest.getOrDefault(directory, Long.MAX_VALUE) <= logIndex;
         isAnyAwaited |= isAwaited;

@@ -21,13 +21,12 @@ public record AwaitedPaths(int count, List<Problem> some) {
     }
 
     static AwaitedPaths of(Stream<RelativePath> paths, Stream<Problem> explained) {
-        Map<RelativePath, String> reasons = new HashMap<>();
-        paths.forEach(path -> reasons.put(path, ""));
-        explained.forEach(one -> reasons.put(one.path(), one.reason()));
+        Map<RelativePath, Problem> reasons = new HashMap<>();
+        paths.forEach(path -> reasons.put(path, new Problem(path, "")));
+        explained.forEach(one -> reasons.put(one.path(), one));
         return new AwaitedPaths(
                 reasons.size(),
-                reasons.entrySet().stream()
-                        .map(one -> new Problem(one.getKey(), one.getValue()))
+                reasons.values().stream()
                         .sorted(Comparator.comparing(
                                         (Problem one) -> one.reason().isEmpty())
                                 .thenComparing(Problem::path))

@@ -25,14 +25,11 @@ public record DatabaseReport(List<RelativePath> contested, List<Problem> warning
     static DatabaseReport of(FolderTrees trees, Scans scans, List<Problem> unplaceable, long nowNanos) {
         List<Problem> warnings = new ArrayList<>(scans.unprotectedDatabases());
         List<RelativePath> contested = new ArrayList<>();
+        List<RelativePath> blocked = unplaceable.stream().map(Problem::path).toList();
         for (Problem database : warnings) {
-
-            if (unplaceable.stream()
-                    .map(Problem::path)
+            if (blocked.stream()
                     .anyMatch(path -> path.startsWith(database.path())
-                            || CompanionFile.namesBeside(database.path().name()).stream()
-                                    .map(database.path().parent()::child)
-                                    .anyMatch(path::equals))) {
+                            || CompanionFile.pathsBeside(database.path()).anyMatch(path::equals))) {
                 contested.add(database.path());
             }
         }
@@ -45,8 +42,7 @@ public record DatabaseReport(List<RelativePath> contested, List<Problem> warning
                 continue;
             }
             if (trees.index().databases().fork(record).isPresent()
-                    || (unsent.containsKey(path)
-                            && unplaceable.stream().map(Problem::path).anyMatch(path::equals))) {
+                    || (unsent.containsKey(path) && blocked.contains(path))) {
                 contested.add(path);
             }
             RemoteChange.Since waiting = trees.incoming().since(record.id());

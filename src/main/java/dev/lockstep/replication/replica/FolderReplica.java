@@ -1,8 +1,10 @@
 package dev.lockstep.replication.replica;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.HeapBudget;
@@ -14,6 +16,8 @@ import dev.lockstep.cluster.catalog.Applied;
 import dev.lockstep.disk.content.Staging;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.disk.sqlite.CompanionFile;
+import dev.lockstep.disk.sqlite.DatabaseFiles;
 import dev.lockstep.replication.materialize.DatabaseSteps;
 import dev.lockstep.replication.materialize.DisplacedFiles;
 import dev.lockstep.replication.materialize.DoubtfulFiles;
@@ -79,6 +83,7 @@ import dev.lockstep.replication.scan.observed.HeapBounds;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
 import dev.lockstep.replication.scan.observed.Subtree;
 import dev.lockstep.replication.watch.Hint;
+import dev.lockstep.replication.watch.WatchScope;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -90,6 +95,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -141,13 +147,13 @@ public final class FolderReplica implements AutoCloseable {
     /// @param listed receives each directory that a scan lists, on any thread
     /// @param watchEmpty starts watching a directory that this node has created, and returns whether the
     ///     directory is still empty
+    /// @param refresh see `FolderWatch.refresh`
     public record Watching(
             Supplier<CompletableFuture<Void>> drain,
             Consumer<RelativePath> listed,
-            Predicate<RelativePath> watchEmpty) {}
+            Predicate<RelativePath> watchEmpty,
+            Consumer<RelativePath> refresh) {}
 
-    /// The limits and intervals of the control loop.
-    ///
     /// @param wholeTreeFilesMin a deleted directory with at least this many files is removed by a single rename
     /// @param rescanEvery the minimum pause between full scans, which find changes that had no event
     /// @param windowMax the maximum number of out-of-sync entries that are kept in memory. Further entries are
@@ -156,12 +162,11 @@ public final class FolderReplica implements AutoCloseable {
     public record Thresholds(int wholeTreeFilesMin, Duration rescanEvery, int windowMax, int changesBytesMax) {
         public static final Thresholds USUAL = new Thresholds(
                 64,
-                Duration.ofSeconds(60),
+                Duration.ofSeconds(Long.getLong("lockstep.rescanSeconds", 60)),
                 HeapBudget.REMOTE_CHANGES.bytes() / Backlog.ENTRY_BYTES,
                 HeapBudget.LOCAL_CHANGES.bytes());
     }
 
-    /// The parts of the control loop that detect local changes on disk.
     private record Detection(
             Hints hints,
             SmallContents small,
@@ -170,12 +175,9 @@ public final class FolderReplica implements AutoCloseable {
             CloseOrder closed,
             Scans scans) {}
 
-    /// The parts of the control loop that keep the folder index consistent with the disk after restarts, power
-    /// losses and lost inotify events.
     private record Upkeep(
             DoubtfulFiles doubtful, Recovery recovery, Rescans rescans, FolderAge age, SyncPoints syncPoints) {}
 
-    /// The parts of the control loop that propose local changes and receive the commits from the Raft log.
     private record Proposing(
             LocalChangePolicy localChanges,
             OpenProposals proposals,
@@ -183,7 +185,6 @@ public final class FolderReplica implements AutoCloseable {
             ProposalGate gate,
             CommitIntake intake) {}
 
-    /// The parts of the control loop that write committed changes to the folder.
     private record Placing(Steps steps, DeletedTrees deleted, PlacementProblems problems) {}
 
     public FolderReplica(
@@ -207,7 +208,7 @@ public final class FolderReplica implements AutoCloseable {
                 stores.index(),
                 outgoing.observation(),
                 owners,
-                new FolderRules(stores.root()),
+                new FolderRules(stores.root(), () -> watching.refresh().accept(RelativePath.ROOT)),
                 guard,
                 outgoing);
         Detection detection = detection(disk);
@@ -230,7 +231,7 @@ public final class FolderReplica implements AutoCloseable {
         this.scanning = new Scanning(detection.hints(), trees, scans, proposals, gate, first, upkeep.recovery());
         this.barriers = new LocalBarriers(scans, subtrees, guard, steps, problems);
         this.repairs = new Repairs(trees, scans, upkeep.rescans(), proposing.older(), background);
-        this.paths = new PathStates(trees, scans, problems, scheduling.wallClock());
+        this.paths = new PathStates(trees, scans, subtrees, problems, scheduling.wallClock());
         this.turn = turnOrder();
     }
 
@@ -289,7 +290,8 @@ public final class FolderReplica implements AutoCloseable {
         FolderScanner scanner = new FolderScanner(disk, small, proof, databases);
         CloseOrder closed = new CloseOrder(disk, clock, new EventDrains(hints, watching.drain(), loop));
         LargeReads largeReads = new LargeReads(scanner, background, clock, this::whileReading);
-        Scans.Events events = new Scans.Events(hints, this::afterEvents, watching.listed(), times.read::ended);
+        Scans.Events events =
+                new Scans.Events(hints, this::afterEvents, watching.listed(), watching.refresh(), times.read::ended);
         return new Detection(
                 hints,
                 small,
@@ -304,7 +306,7 @@ public final class FolderReplica implements AutoCloseable {
         DisplacedFiles takenOut =
                 new DisplacedFiles(stores.root(), stores.staged(), stores.contents(), scheduling.workers());
         DoubtfulFiles doubtful =
-                new DoubtfulFiles(takenOut, stores.index(), trees.locations(), background, clock, this::compare);
+                new DoubtfulFiles(takenOut, stores.index(), trees.locations(), background, clock, scans::now);
         Leftovers leftovers = new Leftovers(stores, trees.disk(), scans, takenOut, doubtful);
         FolderAge age = new FolderAge(stores, cluster.name(), cluster.node());
         WaitingChanges waiting = new WaitingChanges(stores.index(), trees.observation());
@@ -438,19 +440,12 @@ public final class FolderReplica implements AutoCloseable {
                         .orElse(EditedBytes.UNUSED));
     }
 
-    private void compare(RelativePath path) {
-        scans.now(path);
-    }
-
     private void afterEvents(Runnable task) {
         var _ = watching.drain().get().whenComplete((_, _) -> loop.execute(task));
     }
 
     // --- the turn ---
 
-    /// Runs one iteration of the control loop.
-    ///
-    /// @return the nanoseconds until the next iteration is due, unless a task arrives earlier
     private long takeTurn() {
         try (var _ = stores.root().stay();
                 var _ = stores.staged().root().stay()) {
@@ -498,6 +493,12 @@ public final class FolderReplica implements AutoCloseable {
     }
 
     // --- starting and stopping ---
+
+    /// Reads the ignore rules, and returns which directories have to be watched. Call this before [#start].
+    public WatchScope watchScope() {
+        trees.disk().rules().read();
+        return scans.watchScope();
+    }
 
     /// Starts the control loop. The loop does not write to the folder or propose changes until [#caughtUp] is
     /// called. There is one exception: after a clean shutdown, and with the default [Precedence], the loop waits
@@ -751,7 +752,9 @@ public final class FolderReplica implements AutoCloseable {
                 scans.changing().all(),
                 scans.unsupported().some(PROBLEMS_SHOWN),
                 disk.owners().unset(),
+                scans.droppedBits(),
                 disk.guard().haltReason(),
+                disk.guard().haltCode(),
                 disk.guard().missing(),
                 disk.guard().isHaltedForAge(),
                 upkeep.rescans().isFirstDone(),
@@ -760,21 +763,19 @@ public final class FolderReplica implements AutoCloseable {
                         trees, scans, unplaceable(), scheduling.clock().getAsLong()));
     }
 
-    /// Returns the entries that cannot be written to the folder. If there are none but the last sync to disk has
-    /// failed, returns that failure with the path of the folder's root.
     private List<Problem> unplaceable() {
         List<Problem> entries = placing.problems().unplaceable(PROBLEMS_SHOWN);
         return entries.isEmpty()
                 ? upkeep
                         .syncPoints()
                         .failure()
-                        .map(why -> new Problem(RelativePath.ROOT, "not durable: " + why))
+                        .map(why ->
+                                new Problem(RelativePath.ROOT, ErrorCode.of(why), "not durable: " + why.getMessage()))
                         .stream()
                         .toList()
                 : entries;
     }
 
-    /// Returns the subset of `entries` whose revision at `logIndex` is not in the folder yet.
     public CompletableFuture<Set<EntryId>> lacking(Set<EntryId> entries, long logIndex) {
         return ask(answer -> answer.complete(trees.backlog().lacking(entries, logIndex)));
     }
@@ -791,6 +792,11 @@ public final class FolderReplica implements AutoCloseable {
         return ask(answer -> answer.complete(paths.of(path)));
     }
 
+    /// Returns whether a change of the path is on its way, or was committed after `logIndex`.
+    public CompletableFuture<Boolean> isChanging(RelativePath path, long logIndex) {
+        return ask(answer -> answer.complete(!path.isRoot() && paths.isChanging(path, logIndex)));
+    }
+
     /// Returns how long the recent edits of a file spent in each stage of replication on this node.
     public CompletableFuture<List<StageTimes.Passed>> trace(RelativePath path) {
         return ask(answer -> answer.complete(times.of(path)));
@@ -802,6 +808,18 @@ public final class FolderReplica implements AutoCloseable {
 
     public boolean isIgnored(RelativePath path, boolean isDirectory) {
         return trees.disk().rules().isIgnored(path, isDirectory);
+    }
+
+    /// Returns why a path must not be restored: it was one of the separate files of a SQLite database, whose
+    /// companions are no longer placed. `then` returns the contents of a path at that time.
+    public Optional<String> obstacleToRestoring(RelativePath path, Function<RelativePath, List<Content>> then) {
+        RelativePath main = DatabaseRecognition.databaseOf(path).orElse(path);
+        boolean isSplit = then.apply(main).stream().anyMatch(DatabaseFiles::mayBeDatabase)
+                && CompanionFile.pathsBeside(main).map(then).anyMatch(contents -> !contents.isEmpty())
+                && scans.databases().recognition().isEnabled(main);
+        String why =
+                "this version of the database consists of several files; combine them by hand (see docs/databases.md)";
+        return isSplit ? Optional.of(why) : Optional.empty();
     }
 
     /// Returns whether the last sync to disk failed. In that case a power loss could destroy recent revisions, so

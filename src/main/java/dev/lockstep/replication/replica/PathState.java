@@ -21,6 +21,8 @@ public record PathState(
         ABSENT,
         /// The file is of a kind that is never replicated, or it cannot be read.
         NOT_REPLICATED,
+        /// The node has more pending changes than it can attribute to a directory.
+        UNKNOWN,
         /// A local change is waiting for a program to close the file.
         OPEN,
         /// A local change is not committed yet.

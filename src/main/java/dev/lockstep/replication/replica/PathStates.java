@@ -19,6 +19,7 @@ import dev.lockstep.replication.replica.inbound.PlacementProblems;
 import dev.lockstep.replication.scan.ChangingFiles;
 import dev.lockstep.replication.scan.LocalChange;
 import dev.lockstep.replication.scan.Scans;
+import dev.lockstep.replication.scan.observed.Subtree;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -29,22 +30,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Describes the state of a path's pending change, for `lockstep status PATH`. Only the control loop uses this class.
-record PathStates(FolderTrees trees, Scans scans, PlacementProblems problems, InstantSource clock) {
+record PathStates(FolderTrees trees, Scans scans, SubtreeFiles files, PlacementProblems problems, InstantSource clock) {
+
+    /// The maximum number of pending paths that are examined for one directory.
+    private static final int EXAMINED_MAX = 100;
 
     PathState of(RelativePath path) {
-        Optional<Entry> entry = trees.catalog().read(view -> view.find(path));
+        Optional<Entry> entry = trees.catalog().find(path);
         IndexRecord record = trees.index().at(path);
         long logIndex = entry.map(one -> one.changed().logIndex()).orElse(0L);
-        Optional<EntryId> id =
-                entry.map(Entry::id).or(() -> Optional.ofNullable(record).map(IndexRecord::id));
-        Found found = unsupported(path)
-                .or(() -> local(path, record))
-                .or(() -> id.flatMap(this::remote))
-                .or(() -> Optional.ofNullable(scans.databases().unsent().get(path))
-                        .map(nanos -> new Found(
-                                Stage.UNCOMMITTED,
-                                "is a database whose transactions of the last " + TimeUnit.NANOSECONDS.toSeconds(nanos)
-                                        + " s wait for its next image")))
+        Found found = pending(path)
+                .or(() -> entry.filter(one -> one.content().isDirectory()).flatMap(_ -> below(path)))
                 .orElse(new Found(entry.isPresent() ? Stage.THERE : Stage.ABSENT, ""));
         return new PathState(
                 found.stage(),
@@ -61,6 +57,87 @@ record PathStates(FolderTrees trees, Scans scans, PlacementProblems problems, In
         private Found(Stage stage, String cause) {
             this(stage, cause, Optional.empty());
         }
+
+        /// Words this state as the cause for another path.
+        private Found as(String relation) {
+            return new Found(stage, relation + ", which " + cause, openFile);
+        }
+    }
+
+    boolean isChanging(RelativePath path, long logIndex) {
+        List<Entry> along = trees.catalog().read(view -> view.along(path));
+        return switch (pending(path).map(Found::stage).orElse(Stage.THERE)) {
+            case OPEN, UNCOMMITTED -> trees.disk().guard().haltReason() == null;
+            case UNPLACED -> trees.backlog().placedIndex() < trees.catalog().appliedIndex();
+            case THERE, ABSENT ->
+                scans.isPending(path)
+                        || along.size() < path.depth()
+                        || along.stream().anyMatch(entry -> entry.changed().logIndex() > logIndex);
+            case NOT_REPLICATED, BLOCKED, UNPLACEABLE, UNKNOWN -> false;
+        };
+    }
+
+    private Optional<Found> pending(RelativePath path) {
+        return unsupported(path)
+                .or(() -> local(path, trees.index().at(path)))
+                .or(() -> remote(path))
+                .or(() -> above(path))
+                .or(() -> Optional.ofNullable(scans.databases().unsent().get(path))
+                        .map(nanos -> new Found(
+                                Stage.UNCOMMITTED,
+                                "is a database whose transactions of the last " + TimeUnit.NANOSECONDS.toSeconds(nanos)
+                                        + " s wait for its next image")));
+    }
+
+    /// Finds a directory above the path whose rename is committed, but has not been made in this folder.
+    private Optional<Found> above(RelativePath path) {
+        return Stream.iterate(path, at -> !at.isRoot() && !agreedId(at).equals(recordedId(at)), RelativePath::parent)
+                .skip(1)
+                .flatMap(at -> remote(at).map(found -> found.as("is in the directory " + at)).stream())
+                .findFirst();
+    }
+
+    /// Searches the pending changes that are in memory, so the time does not depend on the size of the directory.
+    private Optional<Found> below(RelativePath directory) {
+        Subtree subtree = new Subtree(directory);
+        List<RelativePath> unscanned = scans.some(scans.size());
+        List<RelativePath> paths = Stream.of(
+                        problems.unplaceable(EXAMINED_MAX).stream().map(Problem::path),
+                        scans.unreadable().some(Integer.MAX_VALUE).stream().map(Problem::path),
+                        scans.changing().all().stream().map(Problem::path),
+                        scans.databases().unsent().keySet().stream(),
+                        files.unplaced(subtree, Long.MAX_VALUE).values().stream(),
+                        files.changed(subtree).stream().flatMap(file -> files.path(file, subtree).stream()),
+                        unscanned.stream()
+                                .filter(path -> path.startsWith(directory))
+                                .filter(path -> recordedId(path).isPresent()
+                                        || !trees.disk().rules().isIgnored(path, false)))
+                .flatMap(some -> some)
+                .filter(path -> path.startsWith(directory))
+                .distinct()
+                .limit(EXAMINED_MAX)
+                .toList();
+        boolean isUnscanned = scans.isFindingMore() || scans.size() > unscanned.size();
+        boolean isUnsure = paths.size() == EXAMINED_MAX
+                || (isUnscanned && scans.oldestSequence(subtree) < Long.MAX_VALUE)
+                || !trees.observation().areAllListed()
+                || !trees.backlog().isComplete()
+                || !trees.incoming().deferred().isEmpty()
+                || trees.backlog().deleted().hasUnlisted();
+        return paths.stream()
+                .flatMap(path -> pending(path).map(found -> found.as("contains " + path)).stream())
+                .findFirst()
+                .or(() -> Optional.of(
+                                new Found(Stage.UNKNOWN, "may contain changes that the node has not processed yet"))
+                        .filter(_ -> isUnsure));
+    }
+
+    private Optional<EntryId> agreedId(RelativePath path) {
+        return trees.catalog().find(path).map(Entry::id);
+    }
+
+    private Optional<EntryId> recordedId(RelativePath path) {
+        return Optional.ofNullable(trees.index().at(path)).map(IndexRecord::id);
     }
 
     private Optional<Found> unsupported(RelativePath path) {
@@ -116,6 +193,10 @@ record PathStates(FolderTrees trees, Scans scans, PlacementProblems problems, In
 
     // --- commits ---
 
+    private Optional<Found> remote(RelativePath path) {
+        return agreedId(path).or(() -> recordedId(path)).flatMap(this::remote);
+    }
+
     private Optional<Found> remote(EntryId id) {
         Optional<Problem> refusal = problems.refusal(id);
         if (refusal.isPresent()) {
@@ -125,7 +206,7 @@ record PathStates(FolderTrees trees, Scans scans, PlacementProblems problems, In
                     "cannot be written: " + refusal.get().reason(),
                     isOpen ? Optional.of(refusal.get().path()) : Optional.empty()));
         }
-        Entry entry = trees.catalog().<@Nullable Entry>read(view -> view.entry(id));
+        Entry entry = trees.catalog().entry(id);
         IndexRecord record = trees.index().main(id);
         if (entry != null && record != null && UpToDate.isRecorded(record, entry, trees.index()::main)) {
             return Optional.empty();

@@ -3,7 +3,6 @@ package dev.lockstep.replication.replica;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.Cursor;
-import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.outbound.OlderDisks;
@@ -11,32 +10,13 @@ import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.compare.Background;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
 
 /// Repair actions on a folder. They are requested by an administrator, or by a check that has found damage.
 /// Thread-safe: each action is handed over to the control loop.
-public final class Repairs {
+public record Repairs(FolderTrees trees, Scans scans, Rescans rescans, OlderDisks older, Background background) {
     /// The maximum number of duplicate index records that one call of [#compareAgain] removes. A later call
     /// removes the rest.
     private static final int SURPLUS_MAX = 8192;
-
-    private final FolderTrees trees;
-    private final FolderIndex index;
-    private final Scans scans;
-    private final Rescans rescans;
-    private final OlderDisks older;
-    private final Background background;
-    private final Executor loop;
-
-    Repairs(FolderTrees trees, Scans scans, Rescans rescans, OlderDisks older, Background background) {
-        this.trees = trees;
-        this.index = trees.index();
-        this.scans = scans;
-        this.rescans = rescans;
-        this.older = older;
-        this.background = background;
-        this.loop = background.loop();
-    }
 
     /// Restores a file whose content was corrupted on disk.
     ///
@@ -46,9 +26,9 @@ public final class Repairs {
     ///
     /// @param now the corrupt content
     public void replaceDamaged(IndexRecord record, Content.File now) {
-        loop.execute(() -> {
-            if (record.equals(index.record(record.inode()))) {
-                index.put(record.holding(now, record.revision()));
+        background.loop().execute(() -> {
+            if (record.equals(trees.index().record(record.inode()))) {
+                trees.index().put(record.holding(now, record.revision()));
                 trees.backlog().changed(record);
             }
         });
@@ -60,18 +40,19 @@ public final class Repairs {
     public void compareAgain() {
         background.run(this::findSurplus, surplus -> {
             for (IndexRecord record : surplus) {
-                if (record.equals(index.record(record.inode())) && isSurplus(record)) {
-                    index.remove(record.inode());
+                if (record.equals(trees.index().record(record.inode())) && isSurplus(record)) {
+                    trees.index().remove(record.inode());
                     trees.backlog().recorded(record.inode());
                 }
             }
-            compareAll();
+            rescans.compareWithCatalog();
+            scans.folder();
         });
     }
 
     private List<IndexRecord> findSurplus() {
         List<IndexRecord> surplus = new ArrayList<>();
-        for (Cursor<IndexRecord> records = index.all(); records.hasNext() && surplus.size() < SURPLUS_MAX; ) {
+        for (Cursor<IndexRecord> records = trees.index().all(); records.hasNext() && surplus.size() < SURPLUS_MAX; ) {
             IndexRecord record = records.next();
             if (isSurplus(record)) {
                 surplus.add(record);
@@ -81,20 +62,15 @@ public final class Repairs {
     }
 
     private boolean isSurplus(IndexRecord record) {
-        IndexRecord main = index.main(record.id());
+        IndexRecord main = trees.index().main(record.id());
         return main != null
                 && !main.inode().equals(record.inode())
                 && !record.content().isDirectory();
     }
 
-    private void compareAll() {
-        rescans.compareWithCatalog();
-        scans.folder();
-    }
-
     /// Resumes the halted deletions, after an administrator has confirmed them.
     public void resumeDeletions() {
-        loop.execute(() -> {
+        background.loop().execute(() -> {
             trees.disk().guard().resume();
             scans.folder();
         });
@@ -103,7 +79,7 @@ public final class Repairs {
     /// Reverts the files on all nodes to match this folder, after the folder was restored from an older backup.
     /// An administrator requests this with `lockstep resume --rollback`.
     public void rollBack() {
-        loop.execute(older::accept);
+        background.loop().execute(older::accept);
         resumeDeletions();
     }
 
@@ -111,16 +87,16 @@ public final class Repairs {
     /// administrator requests this with `lockstep resume --restore`. The index records of the missing files are
     /// removed, so that the files are written to the folder again.
     public void restoreMissing() {
-        loop.execute(() -> {
+        background.loop().execute(() -> {
             // The folder must not count as up to date until it has been compared with the catalog again.
             trees.backlog().expectComparison();
-            forget(new MissingRecordRemoval(index, trees.observation()));
+            forget(new MissingRecordRemoval(trees.index(), trees.observation()));
         });
     }
 
     private void forget(MissingRecordRemoval records) {
         if (records.step()) {
-            loop.execute(() -> forget(records));
+            background.loop().execute(() -> forget(records));
         } else {
             older.restore();
             rescans.findDifferences();
@@ -131,7 +107,7 @@ public final class Repairs {
     /// Accepts a replacement for the disk that was mounted at `directory`. Call this after an administrator has
     /// copied the files to the new disk.
     public void acceptDisk(RelativePath directory) {
-        loop.execute(() -> {
+        background.loop().execute(() -> {
             trees.disk().root().disks().accept(directory);
             scans.folder();
         });

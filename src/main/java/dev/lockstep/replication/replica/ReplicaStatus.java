@@ -1,5 +1,6 @@
 package dev.lockstep.replication.replica;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import java.util.List;
@@ -41,7 +42,9 @@ public record ReplicaStatus(
         List<Problem> changing,
         List<Problem> unsupported,
         String ownersUnset,
+        List<Problem> droppedBits,
         @Nullable String deletionsHalted,
+        ErrorCode haltCode,
         long missing,
         boolean isOlder,
         boolean isFirstScanDone,
@@ -55,6 +58,7 @@ public record ReplicaStatus(
         unreadable = List.copyOf(unreadable);
         changing = List.copyOf(changing);
         unsupported = List.copyOf(unsupported);
+        droppedBits = List.copyOf(droppedBits);
     }
 
     public boolean isSettled() {

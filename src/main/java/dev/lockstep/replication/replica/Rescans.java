@@ -3,7 +3,6 @@ package dev.lockstep.replication.replica;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.disk.index.IndexRecord;
-import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.order.BulkWork;
 import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.Differences;
@@ -25,7 +24,6 @@ final class Rescans implements TurnTaker {
 
     private final FolderTrees trees;
     private final Scans scans;
-    private final Owners owners;
     private final Backlog backlog;
     private final Recovery recovery;
     private final Background background;
@@ -43,7 +41,6 @@ final class Rescans implements TurnTaker {
     Rescans(FolderTrees trees, Scans scans, Recovery recovery, Background background, Duration every) {
         this.trees = trees;
         this.scans = scans;
-        this.owners = trees.disk().owners();
         this.backlog = trees.backlog();
         this.recovery = recovery;
         this.background = background;
@@ -53,7 +50,7 @@ final class Rescans implements TurnTaker {
     /// Starts the first full scan and the first comparison with the catalog after the node has started.
     void begin(long nowNanos) {
         begunNanos = nowNanos;
-        scanned = owners.xattrs().selection();
+        scanned = trees.disk().owners().xattrs().selection();
         backlog.handled(trees.catalog().appliedIndex());
         if (recovery.isDone()) {
             findDifferences();
@@ -126,18 +123,18 @@ final class Rescans implements TurnTaker {
         }
         // When the cluster begins to replicate extended attributes, a scan finds those that the files already have.
         // The scan skips new files that were read earlier, so it waits until they are committed.
-        boolean isWanted =
-                scanned != owners.xattrs().selection() && backlog.outgoing().toPropose() == 0;
+        boolean isWanted = scanned != trees.disk().owners().xattrs().selection()
+                && backlog.outgoing().toPropose() == 0;
         if (nextNanos != 0 && (nowNanos - (isBusy() ? latestNanos : nextNanos) > 0 || isWanted)) {
             nextNanos = 0;
-            scanned = owners.xattrs().selection();
+            scanned = trees.disk().owners().xattrs().selection();
             begunNanos = nowNanos;
             boolean _ = trees.disk().rules().read();
             scans.folder();
         } else if (!scans.isWalking() && backlog.isComplete()) {
             isFirstDone = true;
             if (nextNanos == 0) {
-                owners.wereCompared();
+                trees.disk().owners().wereCompared();
                 long pauseNanos = Math.clamp(REST * (nowNanos - begunNanos), everyNanos, DELAY_MAX * everyNanos);
                 nextNanos = nowNanos + pauseNanos;
                 latestNanos = nowNanos + Math.min(pauseNanos + everyNanos, DELAY_MAX * everyNanos);
@@ -145,8 +142,7 @@ final class Rescans implements TurnTaker {
         }
     }
 
-    /// Beside bulk work a full scan takes many times as long, and replaced files cannot be proposed until it
-    /// ends.
+    /// Beside bulk work a full scan takes many times as long, and replaced files cannot be proposed until it ends.
     private boolean isBusy() {
         return scans.size() + trees.observation().items() >= BulkWork.CHANGES_MIN;
     }

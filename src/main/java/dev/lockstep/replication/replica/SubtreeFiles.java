@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// the control loop uses this class.
 record SubtreeFiles(Catalog catalog, FolderIndex index, Observation observation, Locations locations, Backlog backlog) {
 
-    /// Returns the files in the subtree that have an uncommitted local change.
     Set<Inode> changed(Subtree subtree) {
         Set<Inode> files = new HashSet<>(observation.differing());
         files.addAll(backlog.outgoing().files(backlog.outgoing()::contains));
@@ -59,7 +58,7 @@ record SubtreeFiles(Catalog catalog, FolderIndex index, Observation observation,
             names.push(at.diskName().name());
             IndexRecord directory = index.record(at.diskName().directory());
             if (directory != null) {
-                RelativePath path = catalog.<@Nullable RelativePath>read(view -> view.path(directory.id()));
+                RelativePath path = catalog.path(directory.id());
                 while (path != null && !names.isEmpty()) {
                     path = path.child(names.pop());
                 }
@@ -70,13 +69,11 @@ record SubtreeFiles(Catalog catalog, FolderIndex index, Observation observation,
         return null;
     }
 
-    /// Returns the entries in the subtree for which the folder still lacks a commit up to `logIndex`. Each entry
-    /// is mapped to its path in the catalog or in the folder.
     Map<EntryId, RelativePath> unplaced(Subtree subtree, long logIndex) {
         Map<EntryId, RelativePath> entries = new HashMap<>();
         for (EntryId id : backlog.incoming().window()) {
             if (backlog.incoming().indexBefore(id) < logIndex) {
-                RelativePath agreed = catalog.<@Nullable RelativePath>read(view -> view.path(id));
+                RelativePath agreed = catalog.path(id);
                 within(agreed, subtree)
                         .or(() -> index.of(id).stream()
                                 .flatMap(record -> path(record, subtree).stream())

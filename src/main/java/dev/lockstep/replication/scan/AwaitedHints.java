@@ -13,10 +13,7 @@ final class AwaitedHints {
     /// For each subtree, the sequence number of the last change hint that a `sync` barrier is waiting for.
     private final Map<Subtree, Long> last = new HashMap<>();
 
-    /// Records that a `sync` barrier is waiting for all change hints in the subtree up to `sequence`. Also
-    /// forgets each subtree in which all awaited hints have been processed.
-    ///
-    /// @param oldest returns the sequence number of the oldest unhandled hint in a subtree
+    /// Records that a barrier waits for the hints in the subtree up to `sequence`, and forgets finished subtrees.
     void add(Subtree subtree, long sequence, ToLongFunction<Subtree> oldest) {
         last.remove(subtree);
         last.entrySet().removeIf(one -> oldest.applyAsLong(one.getKey()) > one.getValue());
@@ -24,11 +21,7 @@ final class AwaitedHints {
     }
 
     boolean contains(RelativePath path, long sequence) {
-        for (Map.Entry<Subtree, Long> one : last.entrySet()) {
-            if (sequence <= one.getValue() && one.getKey().contains(path)) {
-                return true;
-            }
-        }
-        return false;
+        return last.entrySet().stream()
+                .anyMatch(one -> sequence <= one.getValue() && one.getKey().contains(path));
     }
 }

@@ -3,8 +3,6 @@ package dev.lockstep.replication.scan;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.SpillingSet;
-import dev.lockstep.replication.scan.observed.DeletionGuard;
-import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
 import dev.lockstep.replication.watch.Hint;
 import java.util.function.Consumer;
@@ -21,8 +19,6 @@ final class MissingFiles {
 
     private final ObservedFolder folder;
     private final Hints hints;
-    private final Observation observation;
-    private final DeletionGuard guard;
     private final Walk walk;
     private final LongSupplier clock;
     private final Consumer<Runnable> drain;
@@ -36,11 +32,9 @@ final class MissingFiles {
     /// This set is used only after a period in which the folder was not watched (see [#wasUnwatched]). Every
     /// missing file that is not in the set then counts as a suspicious disappearance.
     private final SpillingSet<Inode> explained;
-    /// Counts the missing files after a scan; null while no counting is in progress.
     private @Nullable MissingCount counting;
 
     private boolean isFolderScanned;
-    /// Whether a flush of the kernel's inotify queue is in progress.
     private boolean isAwaiting;
     private boolean wasAwaiting;
     /// The time at which the current wait for inotify events began. While there is no wait, [#step] keeps setting
@@ -52,30 +46,20 @@ final class MissingFiles {
     /// Whether the current full scan was started because events were lost.
     private boolean areEventsLost;
 
-    /// @param drain flushes the inotify queue, and then runs the given task in the control loop
-    /// @param take processes one element of `hints`
-    MissingFiles(
-            ObservedFolder folder,
-            Hints hints,
-            Walk walk,
-            LongSupplier clock,
-            Consumer<Runnable> drain,
-            Consumer<Hint> take) {
+    MissingFiles(ObservedFolder folder, Scans.Events events, Walk walk, LongSupplier clock, Consumer<Hint> take) {
         this.folder = folder;
         this.missed = folder.observation().bounds().inodes();
         this.explained = folder.observation().bounds().inodes();
-        this.hints = hints;
-        this.observation = folder.observation();
-        this.guard = folder.guard();
+        this.hints = events.hints();
         this.walk = walk;
         this.clock = clock;
-        this.drain = drain;
+        this.drain = events.drain();
         this.take = take;
     }
 
     void unwatched() {
         if (!wasUnwatched) {
-            observation.missing().forEachRemaining(explained::add);
+            folder.observation().missing().forEachRemaining(explained::add);
         }
         wasUnwatched = true;
     }
@@ -91,7 +75,7 @@ final class MissingFiles {
     /// Makes the deletion guard check the folder again. Call this when the folder itself was moved, unmounted or
     /// replaced.
     void folderGone() {
-        boolean _ = guard.checkForDeletion();
+        boolean _ = folder.guard().checkForDeletion();
     }
 
     void folderScanBegins() {
@@ -99,14 +83,13 @@ final class MissingFiles {
         counting = null;
     }
 
-    /// Records that a scan did not find a file, although no event has reported its deletion.
     void missed(Inode file) {
         missed.add(file);
     }
 
     /// Records that an event has reported the deletion of the path, so that the missing file is not suspicious.
     void deleted(RelativePath path) {
-        Inode file = wasUnwatched || !missed.isEmpty() ? observation.recordedAt(path) : null;
+        Inode file = wasUnwatched || !missed.isEmpty() ? folder.observation().recordedAt(path) : null;
         if (file != null) {
             missed.remove(file);
         }
@@ -123,7 +106,7 @@ final class MissingFiles {
     void step() {
         count();
         boolean isScanned = isFolderScanned && !walk.isUnderWay() && !isCounting();
-        if (!isAwaiting && (observation.takeMissed() || isScanned)) {
+        if (!isAwaiting && (folder.observation().takeMissed() || isScanned)) {
             isAwaiting = true;
             drain.accept(() -> eventsArrived(isScanned));
         }
@@ -148,7 +131,7 @@ final class MissingFiles {
 
     private void startCounting() {
         boolean isAnyLost = areEventsLost || hints.isFull();
-        if (isAnyLost && !wasUnwatched && guard.missing() == 0) {
+        if (isAnyLost && !wasUnwatched && folder.guard().missing() == 0) {
             // The files were deleted while the folder was being watched. Only their events were lost, so they do
             // not count as suspicious.
             missed.clear();
@@ -169,8 +152,8 @@ final class MissingFiles {
 
     private void counted(long gone) {
         counting = null;
-        guard.scanned(gone);
-        if (guard.missing() == 0) {
+        folder.guard().scanned(gone);
+        if (folder.guard().missing() == 0) {
             missed.clear();
         }
         isFolderScanned &= walk.isUnderWay();

@@ -27,6 +27,7 @@ import dev.lockstep.replication.scan.observed.Problems;
 import dev.lockstep.replication.scan.observed.Subtree;
 import dev.lockstep.replication.watch.Hint;
 import dev.lockstep.replication.watch.RecentPaths;
+import dev.lockstep.replication.watch.WatchScope;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -94,11 +95,11 @@ public final class Scans {
 
     private final LargeReads largeReads;
     private final Replacements replacements;
-    private final GrowingFiles growing;
     private final Walk walk;
     private final Listings listings;
     private final MissingFiles missing;
     private final FollowUps followUps;
+    private final IgnoredTrees ignored;
 
     private final AwaitedHints awaited = new AwaitedHints();
 
@@ -107,7 +108,6 @@ public final class Scans {
 
     /// Backpressure: how much more work the stages after the scan can accept.
     public enum Capacity {
-        /// There is no limit, and all paths are scanned.
         PLENTY,
         /// Many scanned files are waiting to be proposed, so the scan stops advancing through the queue of
         /// closed files.
@@ -125,7 +125,11 @@ public final class Scans {
     ///     inotify event caused the listing.
     /// @param read is called after a written file has been scanned, with its path and the time of its first event
     public record Events(
-            Hints hints, Consumer<Runnable> drain, Consumer<RelativePath> listed, ObjLongConsumer<RelativePath> read) {}
+            Hints hints,
+            Consumer<Runnable> drain,
+            Consumer<RelativePath> listed,
+            Consumer<RelativePath> refreshWatch,
+            ObjLongConsumer<RelativePath> read) {}
 
     public Scans(
             ObservedFolder folder,
@@ -139,12 +143,11 @@ public final class Scans {
         this.scanner = scanner;
         this.attributes = new AttributeQueue(folder.observation().bounds());
         this.replacements = new Replacements(folder.observation());
-        this.growing = new GrowingFiles(folder);
-
         this.folder = folder;
         this.memory = new ScanMemory(folder, order, scanner, largeReads);
 
         this.events = events;
+        this.ignored = new IgnoredTrees(folder, events.refreshWatch());
         this.renames = new DirectoryRenames(folder, order, largeReads, clock);
         this.order = order;
         this.dirty = order.dirty();
@@ -153,8 +156,9 @@ public final class Scans {
         this.aheadNanos = clock.getAsLong();
         this.clock = clock;
         this.listings = new Listings(scanner.lister(), walk, background, events.listed(), renames::visited);
-        this.missing = new MissingFiles(folder, events.hints(), walk, clock, events.drain(), this::take);
-        this.followUps = new FollowUps(folder.root(), dirty, growing, missing, listings, new ChangingFiles(folder));
+        this.missing = new MissingFiles(folder, events, walk, clock, this::take);
+        this.followUps = new FollowUps(
+                folder.root(), dirty, new GrowingFiles(folder), missing, listings, new ChangingFiles(folder));
     }
 
     // --- hints ---
@@ -356,17 +360,15 @@ public final class Scans {
     /// the file again. For a large file, this call delays that read.
     public void appended(RelativePath path, IndexRecord file) {
         if (file.stamp().sizeBytes() > SmallContents.EACH_BYTES_MAX) {
-            growing.onAppended(path, file.inode(), file.stamp().sizeBytes(), clock.getAsLong());
+            followUps.growing().onAppended(path, file.inode(), file.stamp().sizeBytes(), clock.getAsLong());
         }
     }
 
-    /// Records that this node has created a directory and started to watch it while it was still empty. The
-    /// directory then does not have to be listed when its creation event arrives.
+    /// Records that this node has watched a new directory since it was empty, so that it needs no listing.
     public void made(RelativePath directory) {
         walk.made(directory);
     }
 
-    /// Schedules a scan of a path and of everything below it.
     public void subtree(RelativePath path) {
         walk.add(new Walk.Visit(path, ++lastSequence, Cause.EVENT));
     }
@@ -403,6 +405,7 @@ public final class Scans {
                 .forEach(this::now);
         databases().demand(subtree);
         databases().takeDue(this::reread);
+        ignored.takeDue(this::subtree);
         awaited.add(subtree, lastSequence, this::oldestSequence);
         dirty.allNow(subtree, clock.getAsLong());
     }
@@ -425,6 +428,7 @@ public final class Scans {
                 .forEach(path -> isUnfinished(path, Use.OPEN));
         begun.clear();
         databases().takeDue(this::reread);
+        ignored.takeDue(this::subtree);
         boolean isAny = compareHurried();
         if (capacity.compareTo(Capacity.CROWDED) <= 0) {
             isAny |= compareAllDue();
@@ -627,7 +631,7 @@ public final class Scans {
         return (use == Use.CREATED || use == Use.OPEN)
                 && !path.isRoot()
                 && !isReserved(path)
-                && growing.restNanos(path, false, clock.getAsLong()) == 0
+                && followUps.growing().restNanos(path, false, clock.getAsLong()) == 0
                 && scanner.notice(path, use == Use.OPEN) instanceof ScanResult.Unsettled;
     }
 
@@ -642,6 +646,7 @@ public final class Scans {
         }
         Inode directory = scanner.probe().directoryAt(path);
         if (directory != null && visit.levels() > 0) {
+            boolean _ = ignored.refresh(path);
             listings.add(visit, directory);
         }
     }
@@ -692,7 +697,7 @@ public final class Scans {
                 ? KEPT_POLL_NANOS
                 : order.isAwaitedInOrder(path)
                         ? 0
-                        : growing.restNanos(path, awaited.contains(path, sequence), nowNanos);
+                        : followUps.growing().restNanos(path, awaited.contains(path, sequence), nowNanos);
         if (restNanos > 0) {
             dirty.later(path, sequence, nowNanos, restNanos, Use.CLOSED);
             return;
@@ -750,9 +755,7 @@ public final class Scans {
         });
     }
 
-    /// Scans a path immediately.
-    ///
-    /// @return true if the path has neither an unproposed change nor a pending proposal
+    /// Scans a path immediately, and returns whether it has neither an unproposed change nor a pending proposal.
     public boolean compareWithRecord(RelativePath path) {
         scanner.beginRequests();
         ScanQueue.Queued file = order.queue().get(path);
@@ -764,7 +767,6 @@ public final class Scans {
         return !dirty.contains(path) && !largeReads.paths().contains(path) && scanner.isAsRecorded(path);
     }
 
-    /// Returns whether an ignored file exists at the path.
     public boolean isLeftOut(RelativePath path) {
         scanner.begin();
         return scanner.isLeftOut(path);
@@ -772,11 +774,11 @@ public final class Scans {
 
     // --- status ---
 
-    /// Returns the nanoseconds until the next scan of a path is due, or [Long#MAX_VALUE] if no path is waiting.
     public long restNanos(Capacity capacity) {
         long nowNanos = clock.getAsLong();
         boolean isScanning = capacity.compareTo(Capacity.CROWDED) <= 0;
         if (missing.isCounting()
+                || ignored.isDue()
                 || order.isAnyHurried()
                 || order.isDrainDue()
                 || (events.hints().size() > 0 && canTakeHints())
@@ -810,7 +812,6 @@ public final class Scans {
         return stateOf(path).isPresent() || largeReads.paths().contains(path);
     }
 
-    /// Returns whether a program has written to the file and has not closed it yet.
     public boolean mayBeOpen(RelativePath path) {
         return dirty.mayBeOpen(path);
     }
@@ -835,8 +836,7 @@ public final class Scans {
         return lastSequence;
     }
 
-    /// Returns the sequence number of the oldest unprocessed change hint in the subtree, or [Long#MAX_VALUE] if
-    /// there is none.
+    /// Returns the sequence number of the oldest unprocessed hint in the subtree, or [Long#MAX_VALUE].
     public long oldestSequence(Subtree subtree) {
         // While all changes are halted, a barrier reports the halt instead of waiting for them.
         long queued = Math.min(
@@ -870,11 +870,18 @@ public final class Scans {
         return databases().unprotected().find(scanner.openFiles().paths());
     }
 
+    public WatchScope watchScope() {
+        return ignored;
+    }
+
+    public List<Problem> droppedBits() {
+        return scanner.droppedBits().some();
+    }
+
     public ScanMemory memory() {
         return memory;
     }
 
-    /// Returns whether directories are being listed, or missing files are being counted.
     public boolean isSearching() {
         return walk.isUnderWay() || missing.isCounting();
     }

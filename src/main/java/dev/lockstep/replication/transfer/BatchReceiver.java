@@ -1,5 +1,6 @@
 package dev.lockstep.replication.transfer;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
@@ -165,8 +166,7 @@ final class BatchReceiver {
         log.atDebug().addKeyValue("cause", cause.toString()).log("could not store a file that arrived in a batch");
     }
 
-    /// A buffered reader for the bytes of a batch. One read from the stream can return the bytes of several
-    /// files.
+    /// A buffered reader for the bytes of a batch. One read from the stream can return the bytes of several files.
     private static final class Inflow {
         private final Stream stream;
         private final ByteBuffer buffer;
@@ -204,12 +204,6 @@ final class BatchReceiver {
         }
     }
 
-    @FunctionalInterface
-    private interface Storing {
-        void run() throws IOException;
-    }
-
-    /// One file content that is being received as part of a batch.
     private final class Incoming {
         private final Content.File content;
         private final Optional<RelativePath> path;
@@ -270,7 +264,7 @@ final class BatchReceiver {
             }
         }
 
-        private boolean tryStoring(Storing storing) {
+        private boolean tryStoring(Io.Action storing) {
             try {
                 storing.run();
                 return true;

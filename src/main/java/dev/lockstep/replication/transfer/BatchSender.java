@@ -1,5 +1,6 @@
 package dev.lockstep.replication.transfer;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.NodeId;
@@ -93,9 +94,6 @@ final class BatchSender implements AutoCloseable {
 
     private record Shipment(Content.File content, Optional<RelativePath> path, CompletableFuture<Arrival> arrival) {}
 
-    /// Queues the content of a file for the next batch to the peer.
-    ///
-    /// @param path the path of the file in the folder, if known
     CompletableFuture<Arrival> send(NodeId peer, Content.File content, Optional<RelativePath> path) {
         if (store.inFolder().isGrown(content.digest())) {
             // Do not batch a file that has only grown. An individual request is cheaper, because it transfers
@@ -315,7 +313,7 @@ final class BatchSender implements AutoCloseable {
         /// Writes a file content to the stream. If the file can no longer be read, writes the same number of
         /// arbitrary bytes instead. The receiver rejects those bytes, because their digest does not match.
         private void put(Stream to, Content.File content, ByteBuffer buffer) throws IOException {
-            try (OpenContent open = openOrNull(content)) {
+            try (OpenContent open = Io.orNull(() -> store.open(content.digest(), ContentCheck.BY_CALLER))) {
                 boolean isReadable = open != null && open.sizeBytes() == content.sizeBytes();
                 for (long at = 0; at < content.sizeBytes(); ) {
                     int length = (int) Math.min(freeBytes(to, buffer), content.sizeBytes() - at);
@@ -327,21 +325,8 @@ final class BatchSender implements AutoCloseable {
             }
         }
 
-        private @Nullable OpenContent openOrNull(Content.File content) {
-            try {
-                return store.open(content.digest(), ContentCheck.BY_CALLER);
-            } catch (IOException gone) {
-                return null;
-            }
-        }
-
         private boolean tryRead(OpenContent open, ByteBuffer target, long offset) {
-            try {
-                open.read(target, offset);
-                return true;
-            } catch (IOException changed) {
-                return false;
-            }
+            return Io.succeeds(() -> open.read(target, offset));
         }
 
         private int freeBytes(Stream to, ByteBuffer buffer) throws IOException {

@@ -1,6 +1,7 @@
 package dev.lockstep.replication.transfer;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.base.failure.CodedException;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.NodeId;
@@ -76,7 +77,7 @@ final class ContentCalls {
             case Transfer.STREAMS -> TAKES_BATCHES;
             case SendPermits.TURN -> permits.grant(new Digest(request));
             case Transfer.TOGETHER -> limited(serveTogether(Messages.decode(Wire.Has.parser(), request)), isFar);
-            default -> throw new IOException("no such call: " + method);
+            default -> throw CodedException.unknownCall(method);
         };
     }
 
@@ -165,21 +166,17 @@ final class ContentCalls {
     }
 
     private Bytes serveTogether(Wire.Has asked) throws IOException {
+        Wire.Together.Builder answer = Wire.Together.newBuilder();
         // Keep the current directory open, because most files of one request are in the same directory.
         try (var _ = store.stay()) {
-            return readTogether(asked);
-        }
-    }
-
-    private Bytes readTogether(Wire.Has asked) throws IOException {
-        Wire.Together.Builder answer = Wire.Together.newBuilder();
-        NeighbouringFiles files = store.neighbours();
-        long bytes = 0;
-        for (ByteString digest : asked.getDigestsList()) {
-            try (OpenContent content = files.open(new Digest(Messages.copy(digest)))) {
-                bytes += content == null ? 0 : content.sizeBytes();
-                if (content != null && bytes <= PeerContents.TOGETHER_BYTES_MAX) {
-                    answer.addContents(Messages.share(content.first(content.sizeBytes())));
+            NeighbouringFiles files = store.neighbours();
+            long bytes = 0;
+            for (ByteString digest : asked.getDigestsList()) {
+                try (OpenContent content = files.open(new Digest(Messages.copy(digest)))) {
+                    bytes += content == null ? 0 : content.sizeBytes();
+                    if (content != null && bytes <= PeerContents.TOGETHER_BYTES_MAX) {
+                        answer.addContents(Messages.share(content.first(content.sizeBytes())));
+                    }
                 }
             }
         }

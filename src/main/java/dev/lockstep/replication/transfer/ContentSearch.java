@@ -1,5 +1,6 @@
 package dev.lockstep.replication.transfer;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
@@ -25,7 +26,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the content of a file on any node of the cluster. The methods block, so call them on virtual threads.
-public final class ContentSearch {
+///
+/// @param others all other members, including readers
+/// @param undoers see [#including]
+public record ContentSearch(
+        NodeId self,
+
+        Supplier<List<NodeId>> others,
+        Set<NodeId> undoers,
+        PeerLink link,
+        ContentStore store,
+        Transfer transfer,
+        Semaphore receiving) {
     /// How long to wait for the reply of a reader (a non-voting node). The timeout is short, because a reader may
     /// be offline for weeks.
     private static final Duration READER_TIMEOUT = Duration.ofSeconds(1);
@@ -38,78 +50,32 @@ public final class ContentSearch {
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
 
-    private final NodeId self;
-    private final Supplier<List<NodeId>> voters;
-    private final Supplier<List<NodeId>> others;
-    /// The nodes that have reverted a local change, and may still store the reverted version. These nodes are
-    /// asked in addition to the voters.
-    private final Set<NodeId> undoers;
-
-    private final PeerLink link;
-    private final ContentStore store;
-    private final Transfer transfer;
-    private final Semaphore receiving;
-
-    /// @param voters all voting nodes, including this one
-    /// @param others all other members, including readers
     public ContentSearch(
-            NodeId self,
-            Supplier<List<NodeId>> voters,
-            Supplier<List<NodeId>> others,
-            PeerLink link,
-            ContentStore store,
-            Transfer transfer) {
-        this.self = self;
-        this.voters = voters;
-        this.link = link;
-        this.store = store;
-        this.transfer = transfer;
-        this.others = others;
-        this.undoers = Set.of();
-        this.receiving = new Semaphore(RECEIVING_MAX);
-    }
+            NodeId self, Supplier<List<NodeId>> others, PeerLink link, ContentStore store, Transfer transfer) {
 
-    private ContentSearch(ContentSearch usual, Set<NodeId> undoers) {
-        this.self = usual.self;
-        this.voters = usual.voters;
-        this.link = usual.link;
-        this.store = usual.store;
-        this.transfer = usual.transfer;
-        this.others = usual.others;
-        this.undoers = Set.copyOf(undoers);
-        this.receiving = usual.receiving;
+        this(self, others, Set.of(), link, store, transfer, new Semaphore(RECEIVING_MAX));
     }
 
     /// Returns a search that can find reverted local changes. In addition to the voters, the search asks the
     /// given nodes, which are the nodes that reverted the changes. Nodes that are no longer members are skipped.
     public ContentSearch including(Set<NodeId> nodes) {
-        return nodes.isEmpty() ? this : new ContentSearch(this, nodes);
+        return new ContentSearch(self, others, Set.copyOf(nodes), link, store, transfer, receiving);
     }
 
-    /// The result of searching the cluster for the content of a file.
     public sealed interface Found {
         /// The content was found. The caller must close it.
         record Open(OpenContent content) implements Found {}
 
-        /// No node could supply the content.
-        ///
         /// @param holders the nodes that reported having the content but could not send it
         record Nowhere(Holders holders) implements Found {}
     }
 
-    /// Asks all voters which of the given file contents they store.
-    ///
-    /// @param contents any number of digests; a long list is split over several requests
     public Holders holders(Collection<Digest> contents) {
         return holders(contents, true);
     }
 
-    /// Asks the voters which of the given file contents they store, like [#holders(Collection)], but can skip
-    /// this node.
-    ///
-    /// @param mayBeHere false if the caller has just searched this node
     public Holders holders(Collection<Digest> contents, boolean mayBeHere) {
-        Set<NodeId> asked = new TreeSet<>(voters.get());
+        Set<NodeId> asked = new TreeSet<>(transfer.voters());
         undoers.stream()
                 .filter(node -> node.equals(self) || others.get().contains(node))
                 .forEach(asked::add);
@@ -130,7 +96,7 @@ public final class ContentSearch {
     }
 
     public boolean isVoter(NodeId node) {
-        return voters.get().contains(node);
+        return transfer.voters().contains(node);
     }
 
     public Set<NodeId> answering(Collection<NodeId> nodes) {
@@ -153,7 +119,7 @@ public final class ContentSearch {
     /// be ignored. It matters only when searching for a local change that was reverted on that reader.
     public Holders withoutSilentReaders(Holders holders) {
         SortedSet<NodeId> unreached = new TreeSet<>(holders.unreached());
-        unreached.retainAll(voters.get());
+        unreached.retainAll(transfer.voters());
         return new Holders(holders.byContent(), unreached);
     }
 
@@ -164,8 +130,6 @@ public final class ContentSearch {
         return open(content, () -> store.open(content.digest(), ContentCheck.ALL_BYTES));
     }
 
-    /// Opens a file's content in order to send it. Unlike [#open], this method opens a local copy through
-    /// [ContentStore#openToSend].
     public Found openToSend(Content.File content, RelativePath path, boolean verifies) throws IOException {
         return open(content, () -> store.openToSend(content, path, verifies));
     }
@@ -176,13 +140,7 @@ public final class ContentSearch {
                 || !holders(List.of(content.digest())).of(content.digest()).isEmpty();
     }
 
-    @FunctionalInterface
-    private interface OwnCopy {
-        @Nullable
-        OpenContent open() throws IOException;
-    }
-
-    private Found open(Content.File content, OwnCopy copy) throws IOException {
+    private Found open(Content.File content, Io.Lookup<OpenContent> copy) throws IOException {
         long startNanos = System.nanoTime();
         for (Duration pause = FIRST_PAUSE; ; pause = pause.multipliedBy(2)) {
             Found found = openNow(content, copy);
@@ -193,29 +151,20 @@ public final class ContentSearch {
         }
     }
 
-    private Found openNow(Content.File content, OwnCopy copy) throws IOException {
-        OpenContent own = openOwn(copy);
+    private Found openNow(Content.File content, Io.Lookup<OpenContent> copy) throws IOException {
+        // Opening the local copy fails if its file has changed in the meantime.
+        OpenContent own = Io.orNull(copy);
         if (own != null) {
             return new Found.Open(own);
         }
         Holders holders = holders(List.of(content.digest()));
         for (NodeId holder : holders.of(content.digest())) {
-            if (!holder.equals(self)) {
-                OpenContent received = receive(content, holder);
-                if (received != null) {
-                    return new Found.Open(received);
-                }
+            OpenContent received = holder.equals(self) ? null : receive(content, holder);
+            if (received != null) {
+                return new Found.Open(received);
             }
         }
         return new Found.Nowhere(holders);
-    }
-
-    private static @Nullable OpenContent openOwn(OwnCopy copy) {
-        try {
-            return copy.open();
-        } catch (IOException changedMeanwhile) {
-            return null;
-        }
     }
 
     private @Nullable OpenContent receive(Content.File content, NodeId holder) throws IOException {
@@ -240,8 +189,6 @@ public final class ContentSearch {
     }
 
     /// Copies a file content from one of the given nodes into this node's history.
-    ///
-    /// @return whether the history now holds the content durably
     public boolean copyToHistory(Content.File content, Collection<NodeId> holders) {
         for (NodeId holder : holders) {
             try (Receiver receiver =

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.transfer;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
@@ -8,7 +9,6 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.link.NetworkLink;
-import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.Receiver;
 import dev.lockstep.disk.content.chunks.Chunk;
@@ -27,47 +27,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// Fetches the contents of files from peers, trying one source after another. Concurrent requests for the same
 /// content share one download. Thread-safe.
 ///
 /// Only the bytes that this node lacks are fetched. To that end, this class resumes partial downloads, appends to
 /// files that have only grown, and reuses chunks through [DeltaFetch].
-final class Downloads {
-    private final PeerLink link;
-    private final NetworkLinks lines;
-    private final ContentStore store;
-    private final SourceChoice sources;
-    private final Pulls pulls;
-    private final Executor workers;
-    private final Map<Digest, CompletableFuture<Void>> underWay;
-    /// The progress of the downloads that are large or have already taken more than a second.
-    private final Map<Digest, Receiving> receiving = new ConcurrentHashMap<>();
+///
+/// @param underWay the file contents that are being received. This map is shared with the [BatchReceiver], so
+///     that the same content is never received twice at the same time.
+/// @param receiving the progress of the downloads that are large or have already taken more than a second
+record Downloads(
+        Transfer.Reach reach,
+        ContentStore store,
+        SourceChoice sources,
+        Pulls pulls,
+        Executor workers,
+        Map<Digest, CompletableFuture<Void>> underWay,
+        Map<Digest, Receiving> receiving) {
 
-    /// @param underWay the file contents that are being received. This map is shared with the [BatchReceiver], so
-    ///     that the same content is never received twice at the same time.
-    Downloads(
-            Transfer.Reach reach,
-            ContentStore store,
-            SourceChoice sources,
-            Pulls pulls,
-            Executor workers,
-            Map<Digest, CompletableFuture<Void>> underWay) {
-        this.link = reach.link();
-        this.lines = reach.lines();
-        this.store = store;
-        this.sources = sources;
-        this.pulls = pulls;
-        this.workers = workers;
-        this.underWay = underWay;
-    }
-
-    /// Fetches a file content, and returns a future that completes once the content is stored durably in the
-    /// staging directory.
     CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> holders) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<Void> before = underWay.putIfAbsent(content.digest(), done);
@@ -97,14 +77,10 @@ final class Downloads {
                     pulls.pullTogether(source, lacking, found);
                 }
             } catch (IOException unreachable) {
-                lines.to(source).markSlow();
+                reach.lines().to(source).markSlow();
             }
         }
         return found;
-    }
-
-    List<Receiving> receiving() {
-        return List.copyOf(receiving.values());
     }
 
     private void pullFromAny(Content.File content, Optional<RelativePath> path, List<NodeId> holders) {
@@ -176,7 +152,7 @@ final class Downloads {
     private void review(NodeId source, Content.File content, boolean isLate) throws Overtaken {
         Optional<NodeId> better = sources.betterThan(source, content, isLate);
         if (better.isPresent()) {
-            NetworkLink line = lines.to(source);
+            NetworkLink line = reach.lines().to(source);
             if (!line.isFar() || line.contents().isStalled()) {
                 line.markSlow();
             }
@@ -184,10 +160,8 @@ final class Downloads {
         }
     }
 
-    /// One attempt to fetch the content of a file from one peer.
     private record Pull(NodeId source, Content.File content, Optional<RelativePath> path, Pulls.Hedge hedge) {}
 
-    /// Stages a file that has grown by fetching only its appended bytes, and returns whether that succeeded.
     private boolean stageGrown(Content.File content, RelativePath path, List<NodeId> peers) throws IOException {
         if (store.growing().has(content, path)) {
             // The appended bytes of this file were already fetched. If the file is requested again, appending
@@ -219,8 +193,9 @@ final class Downloads {
         } catch (Receiver.DigestMismatch damaged) {
             // The partial download was corrupt and has been removed. Fetch the whole content.
         }
-        OpenContent before =
-                path.isPresent() && content.sizeBytes() >= Transfer.REUSED_BYTES_MIN ? before(path.get()) : null;
+        OpenContent before = path.isPresent() && content.sizeBytes() >= Transfer.REUSED_BYTES_MIN
+                ? Io.orNull(() -> store.inFolder().openAt(path.get()))
+                : null;
         if (before != null) {
             try (DeltaFetch own = new DeltaFetch(before, content.sizeBytes(), from -> cut(source, content, from))) {
                 stageFrom(pull, own);
@@ -237,23 +212,14 @@ final class Downloads {
     Reservations.DataSize dataSize(Content.File content, NodeId source) {
         return () -> {
             try {
-                return Long.parseLong(Transfer.await(
-                                link.call(
-                                        source, Transfer.DATA, content.digest().bytes(), Transfer.STAGE_TIMEOUT),
-                                Transfer.STAGE_TIMEOUT)
-                        .toUtf8());
+                Bytes digest = content.digest().bytes();
+                var call = reach.link().call(source, Transfer.DATA, digest, Transfer.STAGE_TIMEOUT);
+                return Long.parseLong(
+                        Transfer.await(call, Transfer.STAGE_TIMEOUT).toUtf8());
             } catch (IOException | NumberFormatException unknown) {
                 return content.sizeBytes();
             }
         };
-    }
-
-    private @Nullable OpenContent before(RelativePath path) {
-        try {
-            return store.inFolder().openAt(path);
-        } catch (IOException unreadable) {
-            return null;
-        }
     }
 
     private void stageFrom(Pull pull, Pulls.Chunks chunks) throws IOException {
@@ -287,7 +253,7 @@ final class Downloads {
                 .build());
         Wire.CutAnswer answer = Messages.decode(
                 Wire.CutAnswer.parser(),
-                Transfer.await(link.call(source, Transfer.CUT, request, Transfer.SILENCE_MAX)));
+                Transfer.await(reach.link().call(source, Transfer.CUT, request, Transfer.SILENCE_MAX)));
         List<Chunk> chunks = new ArrayList<>();
         for (int i = 0; i < answer.getLengthsCount(); i++) {
             int length = answer.getLengths(i);

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.transfer;
 
+import dev.lockstep.base.failure.Causes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -23,9 +24,6 @@ public final class NoMajority extends IOException {
     /// Returns a text that lists the voters that could not write the content to disk, with their reasons. Returns
     /// empty if the failure was not caused by such a refusal.
     public static Optional<String> refusals(@Nullable Throwable failure) {
-        if (failure instanceof NoMajority few) {
-            return Optional.of(few.remediable).filter(text -> !text.isEmpty());
-        }
-        return failure == null ? Optional.empty() : refusals(failure.getCause());
+        return Causes.find(failure, NoMajority.class).map(few -> few.remediable).filter(text -> !text.isEmpty());
     }
 }

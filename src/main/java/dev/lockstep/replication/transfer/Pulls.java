@@ -1,6 +1,7 @@
 package dev.lockstep.replication.transfer;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
@@ -32,8 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Pulls {
     /// If a source does not answer within this time, other sources are considered.
     private static final Duration PATIENCE = Duration.ofSeconds(1);
-    /// The maximum pause in seconds between two searches for a better source. The pause doubles after each
-    /// search.
+    /// The maximum pause in seconds between two searches for a better source. The pause doubles after each search.
     private static final int SEARCH_EVERY_MAX = 64;
 
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
@@ -161,8 +161,6 @@ final class Pulls {
         return asked.bytes();
     }
 
-    /// Checks repeatedly, with an exponential backoff, whether a download should switch to another peer. The
-    /// download's [Hedge] makes the decision.
     private static final class Reviews {
         private final Hedge hedge;
         private long lastNanos = System.nanoTime();
@@ -200,12 +198,8 @@ final class Pulls {
 
     /// Returns whether the peer supports streams. Older versions do not.
     private boolean takesStreams(NodeId source) {
-        try {
-            Bytes _ = Transfer.await(link.call(source, Transfer.STREAMS, Bytes.EMPTY, ASK_TIMEOUT), ASK_TIMEOUT);
-            return true;
-        } catch (IOException no) {
-            return false;
-        }
+        return Io.succeeds(
+                () -> Transfer.await(link.call(source, Transfer.STREAMS, Bytes.EMPTY, ASK_TIMEOUT), ASK_TIMEOUT));
     }
 
     private CompletableFuture<Bytes> fetch(Range range, long offset, int length) {
@@ -267,8 +261,6 @@ final class Pulls {
 
     /// Fetches the contents of several small files from one peer. Over a low-latency link, this takes a single
     /// request. Over a high-latency link, it takes several requests that each fit into the congestion window.
-    ///
-    /// @param found the map to which the received contents are added
     void pullTogether(NodeId source, List<Content.File> contents, Map<Digest, Bytes> found) throws IOException {
         NetworkLink line = lines.to(source);
         if (!line.isFar()) {

@@ -1,12 +1,12 @@
 package dev.lockstep.replication.transfer;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.link.NetworkLink;
-import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.space.WriteRefused;
 import java.io.IOException;
@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,10 +38,7 @@ final class QuorumWrites {
     private static final Logger log = LoggerFactory.getLogger(QuorumWrites.class);
 
     private final NodeId self;
-    private final Supplier<List<NodeId>> voters;
-    private final Supplier<Optional<NodeId>> witness;
-    private final PeerLink link;
-    private final NetworkLinks lines;
+    private final Transfer.Reach reach;
     private final ContentStore store;
     private final Batches batches;
     private final Transfer.Threads threads;
@@ -55,7 +51,6 @@ final class QuorumWrites {
     /// For each file content, how many attempts to store it on a majority of the voters are in progress.
     private final Map<Digest, Integer> underWay = new ConcurrentHashMap<>();
 
-    /// Sends the contents of many files in one batch; see [BatchSender].
     @FunctionalInterface
     interface Batches {
         CompletableFuture<BatchSender.Arrival> send(NodeId peer, Content.File content, Optional<RelativePath> path);
@@ -63,10 +58,7 @@ final class QuorumWrites {
 
     QuorumWrites(NodeId self, Transfer.Reach reach, ContentStore store, Batches batches, Transfer.Threads threads) {
         this.self = self;
-        this.voters = reach.voters();
-        this.witness = reach.witness();
-        this.link = reach.link();
-        this.lines = reach.lines();
+        this.reach = reach;
         this.store = store;
         this.batches = batches;
         this.threads = threads;
@@ -80,14 +72,14 @@ final class QuorumWrites {
     }
 
     CompletableFuture<Void> makeDurable(Content.File content, Optional<RelativePath> path) {
-        List<NodeId> all = voters.get();
-        Optional<NodeId> reserve = witness.get();
+        List<NodeId> all = reach.voters().get();
+        Optional<NodeId> reserve = reach.witness().get();
         List<NodeId> peers = all.stream()
                 .filter(one -> !one.equals(self) && !reserve.equals(Optional.of(one)))
                 .toList();
         List<NodeId> near =
-                peers.stream().filter(peer -> !lines.to(peer).isFar()).toList();
-        List<NodeId> spare = new ArrayList<>(lines.bestReceiverFirst(peers));
+                peers.stream().filter(peer -> !reach.lines().to(peer).isFar()).toList();
+        List<NodeId> spare = new ArrayList<>(reach.lines().bestReceiverFirst(peers));
         spare.removeAll(near);
         reserve.ifPresent(spare::add);
         underWay.merge(content.digest(), 1, Integer::sum);
@@ -114,15 +106,12 @@ final class QuorumWrites {
         }
     }
 
-    /// Returns the throughput of the network link over which this node reaches a majority of the voters. See
-    /// [PeerContents#sendingSpeed].
     LinkSpeed sendingSpeed() {
-        return 2 * far().size() < voters.get().size()
+        return 2 * far().size() < reach.voters().get().size()
                 ? LinkSpeed.NEAR
                 : LinkSpeed.far(far().stream().map(NetworkLink::peersRate));
     }
 
-    /// Returns the throughput of the link that limits fetching. See [PeerContents#fetchingSpeed].
     LinkSpeed fetchingSpeed() {
         return far().isEmpty()
                 ? LinkSpeed.NEAR
@@ -130,9 +119,9 @@ final class QuorumWrites {
     }
 
     private List<NetworkLink> far() {
-        return voters.get().stream()
+        return reach.voters().get().stream()
                 .filter(one -> !one.equals(self))
-                .map(lines::to)
+                .map(reach.lines()::to)
                 .filter(NetworkLink::isFar)
                 .toList();
     }
@@ -180,8 +169,7 @@ final class QuorumWrites {
             return quorum;
         }
 
-        /// Checks the nearby peers once a second. For each slow peer, also sends the content to one fallback
-        /// peer.
+        /// Checks the nearby peers once a second. For each slow peer, also sends the content to one fallback peer.
         private void watch(long seconds) {
             boolean isOverdue = seconds > SLOW_SECONDS + (content.sizeBytes() >> 20);
             List<NodeId> slow = near.stream()
@@ -199,9 +187,9 @@ final class QuorumWrites {
         }
 
         private void send(NodeId peer) {
-            NetworkLink line = lines.to(peer);
-            Runnable call =
-                    () -> ask(peer, () -> new StageCall(link, content, path, self).sendTo(peer, line::peerReceives));
+            NetworkLink line = reach.lines().to(peer);
+            Runnable call = () ->
+                    ask(peer, () -> new StageCall(reach.link(), content, path, self).sendTo(peer, line::peerReceives));
             if (!line.isFar()
                     && content.sizeBytes() > Limits.INLINE_BYTES_MAX
                     && content.sizeBytes() <= Transfer.LARGE_BYTES) {
@@ -211,10 +199,6 @@ final class QuorumWrites {
             }
         }
 
-        /// Counts the peer towards the quorum if the batch has stored the content, and falls back to an
-        /// individual request otherwise.
-        ///
-        /// @param call sends the content with an individual request
         private void count(NodeId peer, BatchSender.Arrival arrival, Runnable call) {
             switch (arrival) {
                 case DURABLE -> onStored(peer);
@@ -233,15 +217,15 @@ final class QuorumWrites {
             }
         }
 
-        private void ask(NodeId voter, Attempt staging) {
+        private void ask(NodeId voter, Io.Action staging) {
             threads.workers().execute(() -> {
                 try {
                     staging.run();
                 } catch (IOException | RuntimeException refused) {
                     failing.add(voter);
                     answered.add(voter);
-                    if (lines.to(voter).isFar()) {
-                        lines.to(voter).markSlow();
+                    if (reach.lines().to(voter).isFar()) {
+                        reach.lines().to(voter).markSlow();
                     }
                     quorum.answered(
                             false,
@@ -270,10 +254,6 @@ final class QuorumWrites {
         }
     }
 
-    private interface Attempt {
-        void run() throws IOException;
-    }
-
     private void stagePrivately(Content.File content, Optional<RelativePath> path, List<NodeId> all)
             throws IOException {
         requireMajority(all);
@@ -295,7 +275,7 @@ final class QuorumWrites {
                 .filter(one -> !one.equals(self) && failing.contains(one))
                 .toList();
         int wanted = all.size() / 2 + 1 - (all.size() - doubtful.size());
-        if (wanted > 0 && new ContentQuestions(link).answering(doubtful).size() < wanted) {
+        if (wanted > 0 && new ContentQuestions(reach.link()).answering(doubtful).size() < wanted) {
             throw new IOException("too few voters respond to form a majority");
         }
     }

@@ -1,11 +1,11 @@
 package dev.lockstep.replication.transfer;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -91,11 +91,7 @@ final class SendPermits {
     /// Returns the answer to a call, or null if the peer does not respond or runs a version that does not support
     /// the call.
     private static @Nullable Bytes answer(CompletableFuture<Bytes> call) {
-        try {
-            return Transfer.await(call, ASK_TIMEOUT);
-        } catch (IOException unanswered) {
-            return null;
-        }
+        return Io.orNull(() -> Transfer.await(call, ASK_TIMEOUT));
     }
 
     // --- at the sender ---

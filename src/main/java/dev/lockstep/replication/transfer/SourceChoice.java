@@ -1,5 +1,6 @@
 package dev.lockstep.replication.transfer;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.NodeId;
@@ -40,8 +41,6 @@ record SourceChoice(
     }
 
     /// Returns the peers to fetch the content from, in the order in which they should be tried.
-    ///
-    /// @param candidates the nodes that are expected to have the content
     List<NodeId> of(Content.File content, Optional<RelativePath> path, List<NodeId> candidates)
             throws InterruptedException {
         boolean hasFellows = readers.get().contains(self) && readers.get().size() > 1;
@@ -102,12 +101,7 @@ record SourceChoice(
     }
 
     private boolean isStagedAt(NodeId gateway, Content.File content, Optional<RelativePath> path, NodeId source) {
-        try {
-            new StageCall(link, content, path, source).sendTo(gateway, _ -> {});
-            return true;
-        } catch (IOException refused) {
-            return false;
-        }
+        return Io.succeeds(() -> new StageCall(link, content, path, source).sendTo(gateway, _ -> {}));
     }
 
     /// Returns another source that has the content and is likely to deliver it sooner than the current source.
@@ -122,7 +116,6 @@ record SourceChoice(
                         .toList());
     }
 
-    /// Returns another reader node that has the content, or empty if there is none.
     Optional<NodeId> readerWith(Content.File content) {
         return holderAmong(content, ranked(readers.get()));
     }

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.transfer;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.NodeId;
@@ -32,7 +33,7 @@ record StageCall(PeerLink link, Content.File content, Optional<RelativePath> pat
             answer = Messages.decode(
                     Wire.StageAnswer.parser(), Transfer.await(link.call(peer, Transfer.STAGE, request, SILENCE_MAX)));
             if (!answer.getRefusal().isEmpty()) {
-                throw new WriteRefused(answer.getRefusal());
+                throw new WriteRefused(ErrorCode.OTHER, answer.getRefusal());
             }
             if (answer.getBytesPerSecond() > 0) {
                 rates.accept(answer.getBytesPerSecond());

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.transfer;
 
+import dev.lockstep.base.failure.Causes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
@@ -103,8 +104,6 @@ public final class Transfer implements PeerContents, AutoCloseable {
         }
     }
 
-    /// The members of the cluster, and the connections to them.
-    ///
     /// @param voters all voting nodes, including this one
     /// @param witness the cluster's witness, if there is one. The witness is a voter that receives a file content
     ///     only if a server cannot store that content.
@@ -130,7 +129,8 @@ public final class Transfer implements PeerContents, AutoCloseable {
         SourceChoice sources =
                 new SourceChoice(self, voters, reach.witness(), () -> readers.get(), link, lines, permits);
         this.pulls = new Pulls(link, lines, streams);
-        this.downloads = new Downloads(reach, store, sources, pulls, threads.workers(), underWay);
+        this.downloads =
+                new Downloads(reach, store, sources, pulls, threads.workers(), underWay, new ConcurrentHashMap<>());
         QuorumWrites.Batches batches = streamLink.isPresent()
                 ? batchSender::send
                 : (_, _, _) -> CompletableFuture.completedFuture(BatchSender.Arrival.REFUSED);
@@ -174,10 +174,6 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return streams.fallbacks() + batchSender.fallbacks();
     }
 
-    /// Opens a stream for batches.
-    ///
-    /// @throws IOException if the stream cannot be opened, or if the peer runs a version that does not support
-    ///     batches
     private Stream openForBatches(PeerStreamLink streamLink, NodeId peer) throws IOException {
         if (await(link.call(peer, STREAMS, Bytes.EMPTY, STAGE_TIMEOUT), STAGE_TIMEOUT)
                 .equals(Bytes.EMPTY)) {
@@ -231,7 +227,11 @@ public final class Transfer implements PeerContents, AutoCloseable {
 
     /// Returns the progress of the downloads that are large or slow.
     public List<Receiving> receiving() {
-        return downloads.receiving();
+        return List.copyOf(downloads.receiving().values());
+    }
+
+    List<NodeId> voters() {
+        return voters.get();
     }
 
     Downloads downloads() {
@@ -253,7 +253,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
         try {
             return Futures.get(answer, timeout);
         } catch (TimeoutException late) {
-            throw new IOException(String.valueOf(late.getMessage()), late);
+            throw new IOException(Causes.message(late), late);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException("the node is stopping", interrupted);
@@ -272,9 +272,6 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return calls.serve(method, request, true);
     }
 
-    /// Sends byte ranges of a large file over a stream until the peer closes the stream.
-    ///
-    /// @throws IOException when the peer closes the stream, or the content cannot be read on this node
     public void serve(Stream stream) throws IOException {
         streams.serve(stream);
     }

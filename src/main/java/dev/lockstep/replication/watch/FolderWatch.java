@@ -1,8 +1,10 @@
 package dev.lockstep.replication.watch;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.NativeFolderRoot;
+import dev.lockstep.disk.linux.Errno;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -32,19 +34,23 @@ public interface FolderWatch extends AutoCloseable {
             log.atWarn()
                     .addKeyValue("reason", reason)
                     .log("cannot watch the folder with inotify; scanning it every few seconds instead");
-            return new PollingWatch(reason, sink, failed);
+            ErrorCode code =
+                    refused.errno() == Errno.NO_SPACE ? ErrorCode.INOTIFY_WATCHES : ErrorCode.INOTIFY_INSTANCES;
+            return new PollingWatch(code, reason, sink, failed);
         }
     }
 
     /// Starts reporting. A change that is made after this method returns is reported, or is found by the next
     /// full scan.
-    void start();
+    void start(WatchScope scope);
+
+    /// Adds or removes the watch of a directory, as the [WatchScope] now requires. The root stands for all
+    /// directories. A directory that gets a watch is reported as changed before the next [#drain] completes.
+    void refresh(RelativePath directory);
 
     WatchState state();
 
-    /// Flushes the events that the kernel has queued before this call.
-    ///
-    /// @return a future that completes when all those events have been reported as hints
+    /// Returns a future that completes when all events from before this call have been reported as hints.
     CompletableFuture<Void> drain();
 
     /// Records that a scan has listed a directory. If the directory is not being watched, [#state] reports a

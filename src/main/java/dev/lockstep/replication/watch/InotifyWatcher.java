@@ -1,6 +1,9 @@
 package dev.lockstep.replication.watch;
 
+import dev.lockstep.base.failure.ErrorCode;
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.DirectoryHandle;
 import dev.lockstep.disk.folder.FolderException;
@@ -69,8 +72,10 @@ public final class InotifyWatcher implements FolderWatch {
     private final Map<Integer, RelativePath> unpairedRenames = new LinkedHashMap<>();
     /// The directories that a scan has listed although they were not being watched.
     private final Set<RelativePath> unwatched = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable String degraded;
-    private volatile int directories;
+    private volatile @Nullable Problem degraded;
+    /// The arguments of [#refresh] that the reader thread has not processed yet.
+    private final Set<RelativePath> outdated = ConcurrentHashMap.newKeySet();
+    private volatile WatchScope scope = _ -> false;
     private volatile Attached at;
     /// Whether the reader thread has read events but has not yet reported them to `sink`.
     private volatile boolean hasEvents;
@@ -84,13 +89,9 @@ public final class InotifyWatcher implements FolderWatch {
     private final RecentPaths recent = new RecentPaths();
     /// The last time at which the kernel's event queue was found empty.
     private long emptyNanos = System.nanoTime();
-    private long restartedNanos = System.nanoTime() - RETRY_NANOS;
 
-    /// An inotify instance and its watches.
     private record Attached(Inotify inotify, WatchTree tree, int barrierWatch, int stagedWatch) {}
 
-    /// @param barrier a private directory outside the folder, which [#drain] uses
-    /// @param sink receives the hints on the reader thread; must not block
     /// @throws FolderException if the kernel has no inotify instance left, or cannot even watch the root
     ///     directory
     public InotifyWatcher(NativeFolderRoot root, Path barrier, Echo echo, Consumer<Hint> sink) throws FolderException {
@@ -122,33 +123,38 @@ public final class InotifyWatcher implements FolderWatch {
     /// Watches the staging directory, so that [Echo] can recognize the events that this node causes itself. A
     /// failure is harmless: each file that this node writes or removes then causes one unnecessary scan.
     private static int watchStaged(Inotify inotify, Echo echo) {
-        try {
-            return inotify.watchRenames(echo.staged());
-        } catch (FolderException refused) {
-            return NO_WATCH;
-        }
+        return Io.orElse(() -> inotify.watchRenames(echo.staged()), NO_WATCH);
     }
 
-    /// Adds a watch for every existing directory, and then starts reporting. Every change that is made after this
-    /// method returns is reported.
     @Override
-    public void start() {
+    public void start(WatchScope wanted) {
+        scope = wanted;
         watchBelow(RelativePath.ROOT);
         reader.start();
     }
 
     @Override
+    public void refresh(RelativePath directory) {
+        if (reader.isAlive() && outdated.add(directory) && drains.isEmpty()) {
+            var _ = drain();
+        }
+    }
+
+    @Override
     public WatchState state() {
         int missing = unwatched.size();
-        boolean isOnlyMissing = degraded == null && missing > 0;
-        return new WatchState(directories, isOnlyMissing ? "directories that are not watched: " + missing : degraded);
+        int directories = at.tree().size();
+        Problem problem = degraded;
+        return problem != null
+                ? new WatchState(directories, problem.reason(), problem.code())
+                : new WatchState(directories, missing > 0 ? "directories that are not watched: " + missing : null);
     }
 
     /// Remembers a directory that a scan has listed, if the directory has no inotify watch. The next call of
     /// [#drain] adds the watch if it is still missing.
     @Override
     public synchronized void listed(RelativePath directory) {
-        if (!isClosed() && !isWatched(directory)) {
+        if (!isClosed() && !outdated.contains(directory) && !isWatched(directory)) {
             unwatched.add(directory);
         }
     }
@@ -170,16 +176,14 @@ public final class InotifyWatcher implements FolderWatch {
 
     private boolean isWatched(RelativePath directory) {
         try (DirectoryHandle handle = root.openDirectory(directory)) {
-            return directory.equals(at.tree().path(at.inotify().addWatch(handle)));
+            return scope.excludes(directory)
+                    || directory.equals(at.tree().path(at.inotify().addWatch(handle)));
         } catch (FolderException gone) {
             return true;
         }
     }
 
-    /// Flushes the events that the kernel has queued before this call. To do so, creates and deletes a file in
-    /// the private `barrier` directory, and waits for the event of that deletion.
-    ///
-    /// @return a future that completes when the sink has received the hints for all earlier events
+    /// Creates and deletes a file in the private `barrier` directory, and waits for the event of that deletion.
     @Override
     public CompletableFuture<Void> drain() {
         if (isIdle()) {
@@ -202,12 +206,17 @@ public final class InotifyWatcher implements FolderWatch {
     /// Returns whether no event is waiting. The kernel's queue has to be checked before `hasEvents`, because the
     /// reader thread sets that flag before taking an event out of the queue.
     private synchronized boolean isIdle() {
-        return !isClosed() && unwatched.isEmpty() && at.inotify().isEmpty() && !hasEvents;
+        return !isClosed()
+                && unwatched.isEmpty()
+                && outdated.isEmpty()
+                && at.inotify().isEmpty()
+                && !hasEvents;
     }
 
     // --- reading ---
 
     private void run() {
+        long restartedNanos = System.nanoTime() - RETRY_NANOS;
         noteIfEmpty();
         while (!isClosed()) {
             try {
@@ -220,15 +229,15 @@ public final class InotifyWatcher implements FolderWatch {
                 }
                 hints.forEach(sink);
                 hasEvents = !unpairedRenames.isEmpty() || at.tree().isAnyAdrift();
-                directories = at.tree().size();
                 retryIfDegraded();
                 noteIfEmpty();
                 pauseDuringBurst(events.size(), hints);
             } catch (FolderException | RuntimeException failure) {
                 if (!isClosed()) {
                     log.atError().setCause(failure).log("watching the folder failed; restarting the watch");
-                    degrade("reading inotify events failed: " + failure.getMessage());
-                    restart();
+                    degrade(ErrorCode.OTHER, "reading inotify events failed: " + failure.getMessage());
+                    restart(System.nanoTime() - restartedNanos);
+                    restartedNanos = System.nanoTime();
                 }
             }
         }
@@ -257,19 +266,17 @@ public final class InotifyWatcher implements FolderWatch {
 
     /// Replaces the inotify instance after an error, and requests a full scan. The first restart is immediate,
     /// and repeated restarts happen at most once a minute. Periodic scans find the changes in the meantime.
-    private void restart() {
+    private void restart(long sinceNanos) {
         try {
-            long sinceNanos = System.nanoTime() - restartedNanos;
             if (sinceNanos < RETRY_NANOS && closing.await(RETRY_NANOS - sinceNanos, TimeUnit.NANOSECONDS)) {
                 return;
             }
-            restartedNanos = System.nanoTime();
             attachAgain();
             unpairedRenames.clear();
             degraded = null;
             watchBelow(RelativePath.ROOT);
         } catch (FolderException refused) {
-            degrade("cannot restart the inotify watch: " + refused.getMessage());
+            degrade(ErrorCode.OTHER, "cannot restart the inotify watch: " + refused.getMessage());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -373,6 +380,7 @@ public final class InotifyWatcher implements FolderWatch {
         CompletableFuture<Void> drain = drains.remove(event.name().toUtf8());
         if (drain != null) {
             flushUnpairedRenames(hints);
+            refreshOutdated(hints);
             watchListed(hints);
             hints.forEach(sink);
             hints.clear();
@@ -458,9 +466,13 @@ public final class InotifyWatcher implements FolderWatch {
     /// for a while. Only such subdirectories are listed and reported again.
     private void followRename(RelativePath from, RelativePath to, List<Hint> hints) {
         List<RelativePath> overtaken = recent.afterRename(from, to)
-                .filter(_ -> degraded == null && reattach(to))
+                .filter(_ -> degraded == null && !scope.excludes(to) && reattach(to))
                 .map(looks -> looks.stream().map(RecentPaths.Look::path).toList())
                 .orElse(List.of(to));
+        if (scope.dependsOn(from, to) && !overtaken.contains(to)) {
+            // No further hint is needed, because such a rename causes a scan of the whole directory.
+            watchBelow(to);
+        }
         for (RelativePath directory : overtaken) {
             watchBelow(directory);
             hints.add(new Hint.DirtySubtree(directory));
@@ -491,15 +503,26 @@ public final class InotifyWatcher implements FolderWatch {
     }
 
     private void watchBelow(RelativePath top) {
+        watchBelow(top, _ -> {});
+    }
+
+    /// @param added receives the top of each tree that was not watched before
+    private void watchBelow(RelativePath top, Consumer<RelativePath> added) {
+        RelativePath lastAdded = null;
         Deque<RelativePath> open = new ArrayDeque<>();
         open.add(top);
-        while (!open.isEmpty()) {
+        while (!open.isEmpty() && !isClosed()) {
             RelativePath directory = open.removeLast();
-            if (root.disks().isReserved(root, directory)) {
+            if (root.disks().isReserved(root, directory) || scope.excludes(directory)) {
+                at.tree().leave(directory);
                 continue;
             }
             try (DirectoryHandle handle = root.openDirectory(directory)) {
-                at.tree().put(directory, at.inotify().addWatch(handle));
+                boolean isNew = at.tree().put(directory, at.inotify().addWatch(handle));
+                if (isNew && (lastAdded == null || !directory.startsWith(lastAdded))) {
+                    lastAdded = directory;
+                    added.accept(directory);
+                }
                 for (List<DirectoryItem> items = new ArrayList<>(); handle.readNext(items); items.clear()) {
                     for (DirectoryItem item : items) {
                         if (item.isNameable() && isDirectory(directory, item)) {
@@ -512,7 +535,15 @@ public final class InotifyWatcher implements FolderWatch {
             }
         }
         recent.add(new RecentPaths.Look(top, true), System.nanoTime());
-        directories = at.tree().size();
+    }
+
+    private void refreshOutdated(List<Hint> hints) {
+        for (RelativePath directory : List.copyOf(outdated)) {
+            outdated.remove(directory);
+            if (directory.isRoot() || scope.excludes(directory) == at.tree().contains(directory)) {
+                watchBelow(directory, added -> hints.add(new Hint.DirtySubtree(added)));
+            }
+        }
     }
 
     private void watchListed(List<Hint> hints) {
@@ -537,18 +568,19 @@ public final class InotifyWatcher implements FolderWatch {
     private void refused(RelativePath directory, FolderException refused) {
         switch (refused.errno()) {
             case NOT_FOUND, NOT_DIRECTORY, LOOP -> at.tree().leave(directory);
-            case NO_SPACE -> degrade(NO_WATCHES);
-            default -> degrade("a directory cannot be watched: " + directory + ": " + refused.getMessage());
+            case NO_SPACE -> degrade(ErrorCode.INOTIFY_WATCHES, NO_WATCHES);
+            default ->
+                degrade(ErrorCode.OTHER, "a directory cannot be watched: " + directory + ": " + refused.getMessage());
         }
     }
 
-    private void degrade(String reason) {
+    private void degrade(ErrorCode code, String reason) {
         if (degraded == null) {
             log.atWarn()
                     .addKeyValue("reason", reason)
                     .log("some directories are not watched; only periodic rescans will find their changes");
         }
-        degraded = reason;
+        degraded = new Problem(RelativePath.ROOT, code, reason);
         retry.restart();
     }
 

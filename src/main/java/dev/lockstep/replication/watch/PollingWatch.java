@@ -1,5 +1,6 @@
 package dev.lockstep.replication.watch;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.periodic.Periodic;
 import java.time.Duration;
@@ -14,15 +15,18 @@ final class PollingWatch implements FolderWatch {
     private final WatchState state;
     private final Periodic polling;
 
-    PollingWatch(String reason, Consumer<Hint> sink, Consumer<Throwable> failed) {
+    PollingWatch(ErrorCode code, String reason, Consumer<Hint> sink, Consumer<Throwable> failed) {
         String what =
                 reason + " and restart the node; until then the folder is scanned every " + EVERY.toSeconds() + " s";
-        this.state = new WatchState(0, what);
+        this.state = new WatchState(0, what, code);
         this.polling = Periodic.every("polling", EVERY, () -> sink.accept(new Hint.Unwatched()), failed);
     }
 
     @Override
-    public void start() {
+    public void refresh(RelativePath directory) {}
+
+    @Override
+    public void start(WatchScope scope) {
         polling.start();
     }
 

@@ -50,12 +50,14 @@ final class WatchTree {
         return root.watch;
     }
 
+    synchronized boolean contains(RelativePath path) {
+        return find(path) != null;
+    }
+
     synchronized int size() {
         return byWatch.size();
     }
 
-    /// Returns the path of a watched directory, or null if the watch is unknown or the path of the directory is
-    /// unknown.
     @Nullable
     synchronized RelativePath path(int watch) {
         if (watch == lastWatch && lastPath != null) {
@@ -86,17 +88,16 @@ final class WatchTree {
 
     /// Records that the directory at `path` has this watch descriptor. The caller must record its subdirectories
     /// next.
-    synchronized void put(RelativePath path, int watch) {
+    ///
+    /// @return whether the directory is watched from now on, and was not watched before
+    synchronized boolean put(RelativePath path, int watch) {
+        boolean isNew = !byWatch.containsKey(watch);
         Watched node = byWatch.computeIfAbsent(watch, Watched::new);
         List.copyOf(node.children.values()).forEach(this::leave);
-        if (!path.isRoot()) {
-            attach(node, path);
-        }
+        return !path.isRoot() && attach(node, path) && isNew;
     }
 
-    /// Records that a watched directory was moved to `path`, with everything below it.
-    ///
-    /// @return false if the watch is unknown, or if the parent of `path` is not in the tree
+    /// Moves a watched tree to `path`. Returns false if the watch or the parent of `path` is unknown.
     synchronized boolean move(int watch, RelativePath path) {
         Watched node = byWatch.get(watch);
         return node != null && watch != root.watch && attach(node, path);
@@ -116,7 +117,6 @@ final class WatchTree {
         return parent != null;
     }
 
-    /// Records that there is no longer a directory at `path`.
     synchronized void leave(RelativePath path) {
         Watched node = find(path);
         if (node != null) {
@@ -158,9 +158,7 @@ final class WatchTree {
         return !adrift.isEmpty();
     }
 
-    /// Removes all directories that were moved away and have not been found at a new path.
-    ///
-    /// @return the watch descriptors of those directories and of all their subdirectories
+    /// Removes the directories that are adrift, with their subdirectories, and returns their watch descriptors.
     synchronized List<Integer> removeAdrift() {
         List<Integer> watches = new ArrayList<>();
         adrift.forEach(node -> collect(node, watches));

@@ -15,8 +15,6 @@ final class HeapBudgetTest {
 
     @Test
     void manualStatesTheTotal() {
-        assertThat(Path.of("docs/performance.md"))
-                .content()
-                .contains("budget of " + (HeapBudget.TOTAL_BYTES >> 20) + " MB");
+        assertThat(Path.of("docs/limits.md")).content().contains("budget of " + (HeapBudget.TOTAL_BYTES >> 20) + " MB");
     }
 }

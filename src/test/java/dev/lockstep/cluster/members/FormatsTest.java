@@ -211,4 +211,15 @@ final class FormatsTest {
         Bytes bytes = Bytes.utf8(text);
         return new Content.File(Digest.of(bytes), bytes.size());
     }
+
+    @Test
+    void rewindIsMarkedOnlyIfNoMemberWouldShowTheMarkAsAName() {
+        OperationId operation = new OperationId(WEB1.node(), 1, 1);
+        Proposal rewind = new Proposal(operation, List.of(create()), List.of(), 0, "alice" + Proposal.REWIND);
+        formats.reported(WEB2.store(), 6);
+        assertThat(CommandCodec.decode(formats.encode(rewind)))
+                .contains(new Command.Propose(new Proposal(operation, List.of(create()), List.of(), 0, "alice")));
+        formats.reported(WEB2.store(), 7);
+        assertThat(CommandCodec.decode(formats.encode(rewind))).contains(new Command.Propose(rewind));
+    }
 }

@@ -10,7 +10,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// An index store in memory.
-public final class MemoryIndexStore implements IndexStore {
+public final class MemoryIndexStore implements PlainIndexStore {
     private final TreeMap<Bytes, byte[]> map = new TreeMap<>();
     private long operations;
 
@@ -43,7 +43,7 @@ public final class MemoryIndexStore implements IndexStore {
     @Override
     public synchronized void clear(byte[] prefix) {
         long before = operations;
-        IndexStore.super.clear(prefix);
+        PlainIndexStore.super.clear(prefix);
         operations = before + 1;
     }
 

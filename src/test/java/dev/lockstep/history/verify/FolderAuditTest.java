@@ -9,9 +9,9 @@ import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
-import dev.lockstep.disk.index.IndexStore;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.MemoryIndexStore;
+import dev.lockstep.disk.index.PlainIndexStore;
 import dev.lockstep.disk.index.Writer;
 import dev.lockstep.history.retention.Edited;
 import java.io.IOException;
@@ -71,7 +71,7 @@ final class FolderAuditTest {
         }
     }
 
-    private static final class CountingStore implements IndexStore {
+    private static final class CountingStore implements PlainIndexStore {
         private final MemoryIndexStore records = new MemoryIndexStore();
         private int lookups;
 

@@ -130,7 +130,7 @@ final class EverydayWorkIT {
                         .statusCode())
                 .isEqualTo(204);
         assertThat(node().post("/v1/copy/copy/small", "{\"to\":\"copy/large\"}").body())
-                .contains("copy/large is there already");
+                .contains("copy/large is there already", "\"code\":\"already-exists\"");
         assertThat(node().post("/v1/copy/copy", "{\"to\":\"copy/inside\"}").statusCode())
                 .isEqualTo(409);
 

@@ -63,7 +63,7 @@ public final class LoneNode implements AutoCloseable {
     }
 
     public List<Route> routes() {
-        return server.routes();
+        return server.routes().all();
     }
 
     public HttpClient client() {

@@ -294,10 +294,12 @@ final class StandardsIT {
                     "wait/free/file wait/fixed", 4,
                     "--strict wait/free", 0);
             for (Map.Entry<String, Integer> one : expected.entrySet()) {
-                String command = "%s wait %d --timeout 1 --api %s %s"
+                // Only a failure waits for the timeout. A success must not depend on the speed of the machine.
+                String command = "%s wait %d --timeout %d --api %s %s"
                         .formatted(
                                 Path.of("lockstep").toAbsolutePath(),
                                 index,
+                                one.getValue() == 0 ? 30 : 1,
                                 node().request("/").uri().getAuthority(),
                                 one.getKey());
                 Shell.Ended ended = Shell.run(home, List.of("sh", "-c", command), Duration.ofMinutes(1));

@@ -4,8 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.lockstep.base.model.Address;
+import dev.lockstep.base.text.Words;
 import dev.lockstep.base.wire.Wire;
+import dev.lockstep.interfaces.node.status.Finding;
+import dev.lockstep.interfaces.node.status.Finding.Advice;
+import dev.lockstep.interfaces.node.status.FindingCode;
+import dev.lockstep.interfaces.node.status.Severity;
 import dev.lockstep.interfaces.overview.MemberFacts.Speed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -393,7 +401,7 @@ final class VerdictTest {
         assertThat(verdict.also()).isEmpty();
 
         assertThat(verdict.steps())
-                .extracting(Verdict.Advice::command)
+                .extracting(Advice::command)
                 .containsExactly(
                         "ssh 10.0.0.3 findmnt -T /srv/shared",
                         "ssh 10.0.0.3 lockstep resume --restore",
@@ -409,7 +417,7 @@ final class VerdictTest {
         assertThat(verdict().kind()).isEqualTo("halted");
         assertThat(verdict().text()).contains("the disk of photos is not mounted");
         assertThat(verdict().steps())
-                .extracting(Verdict.Advice::command)
+                .extracting(Advice::command)
                 .containsExactly("ssh 10.0.0.3 findmnt -T /srv/shared", "ssh 10.0.0.3 lockstep resume --deletions");
     }
 
@@ -623,5 +631,59 @@ final class VerdictTest {
         assertThat(verdict.title()).isEqualTo("At least 17 changes are pending. No action is needed.");
         assertThat(verdict.text()).startsWith("web3 has not finished scanning.");
         assertThat(verdict.total()).isNull();
+    }
+
+    @Test
+    void manualExplainsEveryCodeWithItsSeverity() throws IOException {
+        String page = Files.readString(Path.of("docs/troubleshooting.md"));
+
+        assertThat(FindingCode.values())
+                .allSatisfy(code ->
+                        assertThat(page).containsPattern("`" + code.text() + "`[^|]*\\| " + code.severity.text()));
+    }
+
+    @Test
+    void noticesLeaveTheClusterHealthyAndHideTheirPathsFromGuests() {
+        well("web1", "web2");
+        conflicts = 1;
+        member(
+                "web3",
+                Speed.NONE,
+                report -> report.putConditions("bits-dropped", "payroll")
+                        .putConditions("similar-names", "payroll")
+                        .putConditions("database-unprotected", "payroll")
+                        .putConditions("of-a-newer-version", "payroll"));
+
+        assertThat(verdict().code()).isEqualTo("healthy");
+        assertThat(last().tone()).isEqualTo(Severity.OK);
+        assertThat(ClusterView.of(facts()).findings())
+                .noneMatch(Finding::needsAction)
+                .extracting(Finding::key)
+                .containsExactly(
+                        "database-unprotected web3", "bits-dropped web3", "similar-names cluster", "conflicts cluster");
+        assertThat(ClusterView.of(facts())).asString().contains("payroll");
+        assertThat(ClusterView.of(facts().withoutReasons())).asString().doesNotContain("payroll");
+    }
+
+    @Test
+    void everyProblemIsListedWithANextStep() {
+        member("web1", Speed.NONE, report -> report.addFailingHooks("reload").putConditions("unreadable", "a"));
+        member("web2", Speed.NONE, report -> report.putConditions("database-contested", "b"));
+        silent("web3", MINUTE);
+
+        assertThat(ClusterView.of(facts()).findings())
+                .allMatch(one -> one.needsAction() && !one.steps().isEmpty())
+                .extracting(Finding::key)
+                .containsExactly("database-contested web2", "member-down web3", "unreadable web1", "hook-failing web1");
+    }
+
+    @Test
+    void electionThatDoesNotEndIsUrgent() {
+        for (String node : List.of("web1", "web2", "web3")) {
+            member(node, Speed.NONE, report -> report.setHasQuorum(false).setLeaderlessMillis(MINUTE));
+        }
+
+        assertThat(verdict().code()).isEqualTo("no-leader");
+        assertThat(verdict().tone()).isEqualTo("now");
     }
 }

@@ -3,6 +3,7 @@ package dev.lockstep.replication.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.watch.Hint;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,5 +85,18 @@ final class DatabaseWarningsTest {
         assertThat(solo.catalog.read(view -> view.find(RelativePath.of("app.db-wal"))).stream())
                 .hasSize(companions);
         assertThat(solo.status().databases().warnings()).hasSize(companions);
+    }
+
+    @Test
+    void dataDirectoryIsNamedOnce() throws Exception {
+        Files.createDirectories(solo.folder.resolve("data/inner"));
+        Files.writeString(solo.folder.resolve("data/postmaster.pid"), "1");
+        Files.writeString(solo.folder.resolve("data/inner/postmaster.pid"), "1");
+        solo.start();
+        solo.awaitSettled();
+
+        assertThat(solo.status().databases().warnings())
+                .extracting(Problem::path)
+                .containsExactly(RelativePath.of("data"));
     }
 }

@@ -2,6 +2,7 @@ package dev.lockstep.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
@@ -307,6 +308,7 @@ class DeletionProofTest {
         solo.untilAsserted(() -> {
             scan();
             assertThat(solo.status().missing()).isEqualTo(50);
+            assertThat(solo.status().haltCode()).isEqualTo(ErrorCode.FILES_MISSING);
         });
         assertThat(entries()).isEqualTo(201);
         makeFiles("d", 150);

@@ -2,6 +2,7 @@ package dev.lockstep.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
@@ -138,6 +139,7 @@ class DiskInFolderTest {
         await(() -> assertThat(isEntry("above/beside")).isFalse());
         assertThat(isEntry("above/inner/file")).isTrue();
         assertThat(solo.status().deletionsHalted()).contains("the disk of above/inner is not mounted");
+        assertThat(solo.status().haltCode()).isEqualTo(ErrorCode.FILES_MISSING);
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,10 +121,92 @@ final class OwnerNumbersTest {
         set(Files.createDirectory(at("tmp")), 0, 01777);
         solo.start();
         solo.peerAgreesOnOwnerNumbers();
-        assertQuiet("a setgid or sticky bit is set only here on tmp");
+        assertQuiet("");
+        assertThat(droppedBits()).containsExactly("tmp: the sticky bit is not replicated");
         peerSets("tmp", new Attributes(02770, 0, "+33", "+33"));
         assertThat(onDisk("tmp")).isEqualTo("3770 33:33");
         assertThat(agreed("tmp")).isEqualTo("2770 +33:+33");
+
+        peerSets("tmp", new Attributes(03770, 0, "+33", "+33"));
+        assertThat(droppedBits()).isEmpty();
+    }
+
+    @Test
+    void droppedBitsAreReportedWithOwnersByNameUntilTheyAreRemoved() throws Exception {
+        set(Files.createDirectories(at("a/team")), 33, 02770);
+        Files.createDirectory(at("a/team/inherits"));
+        Files.createDirectory(at("drop"));
+        solo.start();
+        assertThat(droppedBits()).containsExactly("a/team: the setgid bit is not replicated");
+
+        set(at("drop"), 0, 03755);
+        Files.move(at("a"), at("b"));
+        solo.awaitSettled();
+        String[] both = {
+            "b/team: the setgid bit is not replicated", "drop: the setgid and sticky bits are not replicated"
+        };
+        assertThat(droppedBits()).containsExactlyInAnyOrder(both);
+        solo.stop();
+        solo.start();
+        assertThat(droppedBits()).containsExactlyInAnyOrder(both);
+
+        set(at("drop"), 0, 0755);
+        Files.delete(at("b/team/inherits"));
+        Files.delete(at("b/team"));
+        solo.awaitSettled();
+        assertThat(droppedBits()).isEmpty();
+    }
+
+    private List<String> droppedBits() {
+        return solo.status().droppedBits().stream()
+                .map(one -> one.path() + ": " + one.reason())
+                .toList();
+    }
+
+    @Test
+    void oldVersionsBelongToTheNode() throws Exception {
+        String large = "x".repeat(2 << 20);
+        set(Files.writeString(at("large"), large), 33, 0644);
+        for (String name : List.of("replaced", "deleted", "linked")) {
+            set(Files.writeString(at(name), name), 33, 06755);
+        }
+        Path outside = Files.createLink(home.resolve("outside"), at("linked"));
+        solo.start();
+
+        solo.peerEdits("large", "new");
+        solo.peerEdits("replaced", "new");
+        solo.peerDeletes("deleted");
+        solo.peerDeletes("linked");
+        solo.awaitSettled();
+
+        assertThat(modeAndOwner(inHistory(large))).isEqualTo("644 0:0");
+        assertThat(modeAndOwner(inHistory("replaced"))).isEqualTo("755 0:0");
+        assertThat(modeAndOwner(inHistory("deleted"))).isEqualTo("755 0:0");
+        assertThat(modeAndOwner(inHistory("linked"))).isEqualTo("600 0:0");
+        assertThat(modeAndOwner(outside)).isEqualTo("6755 33:33");
+    }
+
+    @Test
+    void versionOfAnOlderReleaseIsTakenOverOnceItHasNoOtherLink() throws Exception {
+        set(Files.writeString(inHistory("old"), "old"), 33, 04755);
+        Path other = Files.createLink(home.resolve("other"), inHistory("old"));
+        solo.start();
+        solo.contents().old().forEach(_ -> {});
+        assertThat(modeAndOwner(inHistory("old"))).isEqualTo("4755 33:33");
+
+        Files.delete(other);
+        solo.contents().old().forEach(_ -> {});
+        assertThat(modeAndOwner(inHistory("old"))).isEqualTo("755 0:0");
+    }
+
+    private Path inHistory(String content) {
+        return solo.state.resolve("history/" + SoloFolder.file(content).digest());
+    }
+
+    private static String modeAndOwner(Path file) throws IOException {
+        var stat = Files.readAttributes(file, "unix:uid,gid");
+        return "%o %s:%s"
+                .formatted((int) Files.getAttribute(file, "unix:mode") & 07777, stat.get("uid"), stat.get("gid"));
     }
 
     @Test

@@ -104,6 +104,12 @@ public final class SoloFolder {
     /// that arrive in a Raft snapshot.
     boolean isLogCut;
 
+    /// Receives the directories whose watch has to be added or removed.
+    Consumer<RelativePath> refreshWatch = _ -> {};
+
+    /// Runs just before the replica starts.
+    Consumer<FolderReplica> beforeStart = _ -> {};
+
     /// The wall clock that the replica uses to compute the age of a change. Files have real timestamps, so this
     /// clock is the real time plus the simulated time that has passed in the current wait.
     InstantSource wallClock = () -> Instant.now().plusNanos(waitedNanos());
@@ -165,7 +171,8 @@ public final class SoloFolder {
 
     /// Like [#launch], but does not tell the replica that its catalog has caught up.
     void launchBehind() throws IOException {
-        begin(started -> started.start(PreviousRun.NONE, point -> syncedIndex.set(point.logIndex())));
+        begin(started -> started.start(
+                new PreviousRun(0, false, 0, Optional.empty()), point -> syncedIndex.set(point.logIndex())));
     }
 
     /// Starts the replica as after a power loss. The whole log is durable, and is replayed first.
@@ -184,8 +191,11 @@ public final class SoloFolder {
 
     /// Like [#startAfterPowerLoss], but does not wait for the repair.
     public void launchAfterPowerLoss(long syncedIndex, long nowNanos) throws Exception {
-        PowerLoss loss = new PowerLoss(syncedIndex, 0, nowNanos);
-        begin(started -> started.start(new PreviousRun(syncedIndex, true, 0, Optional.of(loss)), index -> {}));
+        launchAfter(new PowerLoss(syncedIndex, 0, nowNanos));
+    }
+
+    public void launchAfter(PowerLoss loss) throws Exception {
+        begin(started -> started.start(new PreviousRun(loss.syncedIndex(), true, 0, Optional.of(loss)), index -> {}));
         replay();
         replica().caughtUp();
     }
@@ -273,13 +283,15 @@ public final class SoloFolder {
                         loop::nowNanos,
                         () -> wallClock.instant(),
                         fatal),
-                new FolderReplica.Watching(() -> drain.get(), directory -> {}, _ -> false),
+                new FolderReplica.Watching(
+                        () -> drain.get(), directory -> {}, _ -> false, directory -> refreshWatch.accept(directory)),
                 thresholds);
         replica = started;
         started.prefer(precedence);
         Scrub reader = new Scrub(index, root, started.repairs()::replaceDamaged);
         scrub = reader;
         open.addAll(List.of(nativeFolder, nativeState, transfer, started, reader));
+        beforeStart.accept(started);
         start.accept(started);
     }
 

@@ -2,6 +2,7 @@ package dev.lockstep.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.scan.DirtyPaths;
@@ -119,7 +120,8 @@ final class SubtreeBarrierTest {
             assertThat(other).isNotDone();
             assertThat(solo.answer(solo.replica().unplaced(RelativePath.of("other"), solo.logIndex()))
                             .some())
-                    .containsExactly(new Problem(RelativePath.of("other/out"), "a program has it open for writing"));
+                    .containsExactly(new Problem(
+                            RelativePath.of("other/out"), ErrorCode.FILE_OPEN, "a program has it open for writing"));
         }
         solo.answer(other);
         assertThat(solo.files()).containsEntry("other/out", "two");

@@ -56,7 +56,7 @@ class InotifyWatcherTest {
         watcher = new InotifyWatcher(root, barrier, echo(), hints::add);
         instances = instances();
         instances.removeAll(before);
-        watcher.start();
+        watcher.start(_ -> false);
     }
 
     private Echo echo() {
@@ -197,7 +197,7 @@ class InotifyWatcherTest {
                 Thread.currentThread().interrupt();
             }
         });
-        watcher.start();
+        watcher.start(_ -> false);
         // Read the file in one call, because a second read at a later offset returns nothing for a file in
         // /proc/sys.
         int queued = Integer.parseInt(Files.readAllLines(Path.of("/proc/sys/fs/inotify/max_queued_events"))
@@ -222,7 +222,7 @@ class InotifyWatcherTest {
         assertThat(hints).isEmpty();
         watcher.close();
         watcher = new InotifyWatcher(root, home.resolve("barrier"), echo(), hints::add);
-        watcher.start();
+        watcher.start(_ -> false);
         Files.writeString(folder.resolve(".lockstep/staged/f"), "x");
         Files.writeString(folder.resolve("lost+found/f"), "x");
         drain();

@@ -51,7 +51,7 @@ class RenamedDirectoriesTest {
                 Files.createDirectories(home.resolve("barrier")),
                 new Echo(home.resolve("staged"), _ -> false, _ -> false),
                 this::take);
-        watcher.start();
+        watcher.start(_ -> false);
     }
 
     @AfterEach

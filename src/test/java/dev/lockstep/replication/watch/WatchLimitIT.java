@@ -3,6 +3,7 @@ package dev.lockstep.replication.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.disk.folder.NativeFolderRoot;
 import dev.lockstep.it.Shell;
@@ -60,10 +61,11 @@ final class WatchLimitIT {
             try (NativeFolderRoot root = NativeFolderRoot.open(folder.toAbsolutePath());
                     InotifyWatcher watcher =
                             new InotifyWatcher(root, barrier, echo, hints::add, new RetryTimer(nanos::get))) {
-                watcher.start();
+                watcher.start(_ -> false);
                 for (int limit : List.of(10, 20)) {
                     retryWith(limit, folder);
                     assertThat(watcher.state().degraded()).isEqualTo(InotifyWatcher.NO_WATCHES);
+                    assertThat(watcher.state().code()).isEqualTo(ErrorCode.INOTIFY_WATCHES);
                     assertThat(watcher.state().directories()).isBetween(limit - 3, limit);
                     assertThat(hints).doesNotContain(new Hint.Unwatched());
                 }

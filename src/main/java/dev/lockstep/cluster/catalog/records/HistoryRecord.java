@@ -40,11 +40,9 @@ public record HistoryRecord(
         DELETED,
         /// The entry was removed from the catalog because it is ignored. The nodes keep their files.
         RELEASED,
-        /// A machine-generated file lost a conflict, and got no conflict copy. This version exists only in the
-        /// history.
+        /// A generated file lost a conflict, and got no conflict copy. This version exists only in the history.
         DROPPED,
-        /// A node reverted a local change instead of replicating the change. This version exists only in the
-        /// history.
+        /// A node reverted a local change instead of replicating it. This version exists only in the history.
         UNDONE;
 
         /// Returns whether this version exists only in the history, and never belonged to an entry in the tree.
@@ -83,6 +81,10 @@ public record HistoryRecord(
 
     public boolean isDatabase() {
         return state.filter(one -> one.provenance().isDatabase()).isPresent();
+    }
+
+    public boolean isDatabaseInUse() {
+        return isDatabase() && state.orElseThrow().provenance().isUnfinished();
     }
 
     public boolean isLoser() {

@@ -2,6 +2,7 @@ package dev.lockstep.cluster.catalog.records;
 
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.Limits;
+import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.RelativePath;
 import java.util.List;
 import java.util.Optional;
@@ -54,8 +55,15 @@ public record JournalLine(
     /// user. For a file that was written directly in a folder, this is the owner of the file.
     public Optional<String> who() {
         boolean isWritten = what == What.CREATED || what == What.EDITED || what == What.CONFLICT || what.isLoser();
-        return Optional.of(person.isEmpty() && isWritten ? entry().attributes().owner() : person)
+        return Optional.of(
+                        person.isEmpty() && isWritten
+                                ? entry().attributes().owner()
+                                : person.replace(Proposal.REWIND, ""))
                 .filter(name -> !name.isEmpty());
+    }
+
+    public boolean isRewind() {
+        return person.endsWith(Proposal.REWIND);
     }
 
     /// Estimates the heap usage of the paths in this record, see [RelativePath#weight].

@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 
 /// Manages the database directories `generation-1`, `generation-2` and so on. Each installed snapshot starts a
 /// new generation. The file `current` names the valid directory, and is replaced atomically. A crash therefore
@@ -32,7 +30,9 @@ record Generations(Path directory) {
     boolean isFounded() throws IOException {
         boolean isFounded = Files.exists(directory.resolve(CURRENT));
         boolean isBeingFounded = Files.exists(directory.resolve(NEXT));
-        if (!isFounded && !isBeingFounded && !generations().isEmpty()) {
+        if (!isFounded
+                && !isBeingFounded
+                && !DurableFiles.list(directory, PREFIX).isEmpty()) {
             throw new DamagedStore(
                     "the file that points to the catalog database is missing: " + directory.resolve(CURRENT), null);
         }
@@ -56,8 +56,7 @@ record Generations(Path directory) {
         return directory.resolve(name);
     }
 
-    /// Removes all database directories except the current directory, and returns an unused path for the next
-    /// generation.
+    /// Removes all database directories except the current one, and returns an unused path for the next.
     Path prepareNext() throws IOException {
         Path current = current();
         removeAllBut(current);
@@ -70,10 +69,7 @@ record Generations(Path directory) {
 
     /// Removes the database that a snapshot has replaced. [#prepareNext] has removed all earlier ones.
     synchronized void removeOlderThan(Path generation) throws IOException {
-        Path replaced = directory.resolve(PREFIX + (number(generation) - 1));
-        if (Files.exists(replaced)) {
-            DurableFiles.removeTree(replaced);
-        }
+        DurableFiles.removeTree(directory.resolve(PREFIX + (number(generation) - 1)));
     }
 
     /// Switches to the database in the directory `generation`. The change is durable when this method returns.
@@ -90,20 +86,12 @@ record Generations(Path directory) {
         FILES.sync(directory);
     }
 
-    /// Removes all database directories except `kept`. These directories were replaced, or left behind by a
-    /// crash.
+    /// The other directories were replaced, or left behind by a crash.
     synchronized void removeAllBut(Path kept) throws IOException {
-        for (Path generation : generations()) {
+        for (Path generation : DurableFiles.list(directory, PREFIX)) {
             if (!generation.equals(kept)) {
                 DurableFiles.removeTree(generation);
             }
-        }
-    }
-
-    private List<Path> generations() throws IOException {
-        try (Stream<Path> all = Files.list(directory)) {
-            return all.filter(path -> path.getFileName().toString().startsWith(PREFIX))
-                    .toList();
         }
     }
 }

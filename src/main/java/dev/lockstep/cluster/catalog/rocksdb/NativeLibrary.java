@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.catalog.rocksdb;
 
+import dev.lockstep.disk.state.DurableFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -35,12 +36,7 @@ final class NativeLibrary {
                     unloadable);
         }
         // Once the library is mapped into memory, the temporary file or symlink can be deleted.
-        try (var files = Files.newDirectoryStream(named)) {
-            for (Path file : files) {
-                Files.delete(file);
-            }
-        }
-        Files.delete(named);
+        DurableFiles.removeTree(named);
     }
 
     /// Creates a symlink to the library, with the file name that RocksDB expects.

@@ -24,6 +24,11 @@ public interface OrderedStore extends AutoCloseable {
         /// Visits the records from `from`, inclusive, to `to`, exclusive, in the order of their keys.
         void scan(Bytes from, Bytes to, Visitor visitor);
 
+        /// Visits the records whose keys begin with the byte `kind`.
+        default void forEach(byte kind, BiConsumer<Bytes, Bytes> action) {
+            forEach(Bytes.wrap(new byte[] {kind}), Bytes.wrap(new byte[] {(byte) (kind + 1)}), action);
+        }
+
         default void forEach(Bytes from, Bytes to, BiConsumer<Bytes, Bytes> action) {
             scan(from, to, (key, value) -> {
                 action.accept(key, value);
@@ -77,8 +82,7 @@ public interface OrderedStore extends AutoCloseable {
 
     Records records();
 
-    /// Writes a batch atomically. The batch is not durable until [#flush], so a crash may undo the newest
-    /// batches.
+    /// Writes a batch atomically. It is not durable until [#flush], so a crash may undo the newest batches.
     void commit(Batch batch);
 
     /// Returns a snapshot of the current records, which remains readable until it is closed.

@@ -1,74 +1,67 @@
 package dev.lockstep.cluster.consensus.ratis;
 
-import dev.lockstep.cluster.consensus.transport.RaftMembers;
-import dev.lockstep.cluster.consensus.transport.RatisInternals;
+import dev.lockstep.cluster.consensus.ratis.internals.RatisInternals;
 import dev.lockstep.cluster.link.LeaderChoice;
 import dev.lockstep.cluster.link.NetworkLink;
-import dev.lockstep.cluster.link.NetworkLinks;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import java.util.function.Function;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.Timestamp;
 
 /// Lengthens the election timeouts on high-latency links. On such a link, one lost packet delays the following
 /// heartbeats by a round trip plus the router's queueing delay. The total can exceed the usual election timeout.
 /// A follower would then consider its leader dead, and a leader with a distant majority would step down.
 ///
-/// Ratis 3.3.0 reads these settings only once, so this class sets the fields by reflection. Thread-safe.
-final class AdaptiveElectionTimeout {
-    private static final Duration QUEUE = Duration.ofSeconds(1);
-    private static final int ROUND_TRIPS = 3;
+/// Ratis 3.3.0 reads its timeouts only once, so this class postpones the moments from which they count. It is
+/// thread-safe, and takes no Ratis lock.
+record AdaptiveElectionTimeout(RaftServer.Division division, EntrySenders senders) {
+    private static final Duration QUEUE = Duration.ofSeconds(2);
+    private static final int ROUND_TRIPS = 6;
 
-    private final RaftServer.Division division;
-    private final NetworkLinks links;
-    private final DivisionProperties settings;
-    private final long usualMillis;
-
-    AdaptiveElectionTimeout(RaftServer.Division division, NetworkLinks links) {
-        this.division = division;
-        this.links = links;
-        this.settings = division.properties();
-        this.usualMillis = settings.minRpcTimeoutMs();
+    /// Called on a follower after it has handled a message from its leader.
+    void heardFrom(RaftPeerId leader) {
+        Duration extra = extra(leader);
+        if (extra.isPositive()) {
+            RatisInternals.postponeElection(division, Timestamp.currentTime().addTimeMs(extra.toMillis()));
+        }
     }
 
-    /// Adjusts the election timeouts. Called once per second, and whenever the leader changes. Takes no Ratis
-    /// lock.
-    synchronized void adjust() {
-        RaftPeerId leader = division.getInfo().getLeaderId();
-        boolean isLeader = division.getId().equals(leader);
-        long millis = usualMillis + (leader == null || isLeader ? extraForMajority() : extra(leader)).toMillis();
-        // A leader keeps the usual minimum timeout, because that value determines its heartbeat interval.
-        long least = isLeader ? usualMillis : millis;
-        // Ratis reads the two timeouts separately, and must never see a maximum below the minimum. The new
-        // maximum is therefore at least the old minimum. The next call of this method can lower the maximum
-        // further.
-        set("rpcTimeoutMax", settings.maxRpcTimeoutMs(), Math.max(2 * millis, settings.minRpcTimeoutMs()));
-        set("rpcTimeoutMin", settings.minRpcTimeoutMs(), least);
+    /// Called once per second, and whenever the leader changes.
+    void keepLeading() {
+        forMajority(peer -> senders.running(peer)
+                        .map(sender -> extra(peer)
+                                .negated()
+                                .plusMillis(sender.getFollower()
+                                        .getLastRpcResponseTime()
+                                        .elapsedTimeMs())))
+                .filter(Duration::isNegative)
+                .ifPresent(early -> RatisInternals.postponeStepDown(
+                        division, Timestamp.currentTime().addTimeMs(-early.toMillis())));
     }
 
-    private Duration extraForMajority() {
+    /// Returns how much longer than usual a candidate has to wait for the votes of a majority.
+    Duration extraForVotes() {
+        return forMajority(peer -> Optional.of(extra(peer).dividedBy(2))).orElse(Duration.ZERO);
+    }
+
+    /// Returns the shortest time that is enough for a majority of the voters, including this node.
+    private Optional<Duration> forMajority(Function<RaftPeerId, Optional<Duration>> time) {
         Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();
         List<Duration> others = voters.stream()
                 .map(RaftPeer::getId)
                 .filter(peer -> !peer.equals(division.getId()))
-                .map(this::extra)
+                .flatMap(peer -> time.apply(peer).stream())
                 .toList();
-        return LeaderChoice.reach(voters.size(), others).orElse(Duration.ZERO);
+        return LeaderChoice.reach(voters.size(), others);
     }
 
     private Duration extra(RaftPeerId peer) {
-        NetworkLink link = links.to(RaftMembers.node(peer));
+        NetworkLink link = senders.linkTo(peer);
         return link.isFar() ? QUEUE.plus(link.roundTrip().orElseThrow().multipliedBy(ROUND_TRIPS)) : Duration.ZERO;
-    }
-
-    private void set(String name, long before, long millis) {
-        if (millis != before) {
-            RatisInternals.set(settings, name, TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS));
-        }
     }
 }

@@ -38,8 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies the log to a [ReplicatedState], one entry at a time and in order. A failure stops the node, so no
-/// entry is ever skipped.
+/// Applies the log to a [ReplicatedState], one entry at a time. A failure stops the node, so no entry is skipped.
 final class CatalogStateMachine extends BaseStateMachine {
     private static final Logger log = LoggerFactory.getLogger(CatalogStateMachine.class);
 
@@ -53,7 +52,9 @@ final class CatalogStateMachine extends BaseStateMachine {
     private final SnapshotLoading loading = new SnapshotLoading();
     private volatile @Nullable Supplier<IOException> whyStopped;
     private volatile boolean isStopping;
+    private volatile boolean isCompactionHeld;
     private volatile Runnable onNewLeader = () -> {};
+    private volatile Runnable onClose = () -> {};
     private boolean isOneTooMany;
     private @Nullable SingleFileSnapshotInfo newest;
 
@@ -74,8 +75,7 @@ final class CatalogStateMachine extends BaseStateMachine {
             return latest;
         }
 
-        /// Ratis also calls this method for each snapshot that it loads, but never on two threads
-        /// simultaneously.
+        /// Ratis also calls this method for each snapshot that it loads, but never on two threads at once.
         @Override
         public @Nullable SingleFileSnapshotInfo updateLatestSnapshot(@Nullable SingleFileSnapshotInfo info) {
             SingleFileSnapshotInfo updated = super.updateLatestSnapshot(info);
@@ -132,12 +132,13 @@ final class CatalogStateMachine extends BaseStateMachine {
     /// the code that starts the log has to report such a failure.
     ///
     /// @param cause supplies the reason why the log stopped
-    void started(Supplier<IOException> cause) {
+    /// @param beforeLogCloses runs after the last entry is applied, whoever closes the log
+    void started(Supplier<IOException> cause, Runnable beforeLogCloses) {
         whyStopped = cause;
+        onClose = beforeLogCloses;
     }
 
-    /// @param action runs when the leader changes. The action must not block, because it runs while a Ratis lock
-    ///     is held
+    /// @param action runs when the leader changes. It must not block, because Ratis holds a lock meanwhile
     void onNewLeader(Runnable action) {
         onNewLeader = action;
     }
@@ -303,7 +304,7 @@ final class CatalogStateMachine extends BaseStateMachine {
             if (pace.isDue(applied.getIndex(), newest)) {
                 orFail(() -> begin(applied));
             }
-            return compaction.take();
+            return compactionIndex();
         }
         SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
         if (latest != null && finished.getIndex() < latest.getIndex()) {
@@ -317,7 +318,16 @@ final class CatalogStateMachine extends BaseStateMachine {
         newest = finished;
         pace.finished();
         compaction.finished(before, finished.getFile().getFileSize());
-        return compaction.take();
+        return compactionIndex();
+    }
+
+    private long compactionIndex() {
+        return isCompactionHeld ? RaftLog.INVALID_LOG_INDEX : compaction.take();
+    }
+
+    /// Postpones or resumes the compaction of the log. Thread-safe.
+    void holdCompaction(boolean isHeld) {
+        isCompactionHeld = isHeld;
     }
 
     private void begin(TermIndex applied) {
@@ -353,12 +363,12 @@ final class CatalogStateMachine extends BaseStateMachine {
         }
     }
 
-    /// Ratis calls this method at a normal shutdown, and also after an unexpected error. Ratis reports such an
-    /// error in no other way.
+    /// Ratis calls this method at a normal shutdown, and after an unexpected error, which it reports nowhere else.
     @Override
     public void close() {
         failUnlessStopping();
         loading.close();
         snapshots.close();
+        onClose.run();
     }
 }

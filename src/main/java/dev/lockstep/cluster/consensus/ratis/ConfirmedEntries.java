@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.consensus.ratis;
 
+import dev.lockstep.base.failure.Causes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.wire.Messages;
@@ -15,12 +16,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -105,7 +103,7 @@ final class ConfirmedEntries {
     /// @return a future with true if this node has lost log entries that it had acknowledged
     CompletableFuture<Boolean> isLogOlder(List<Member> members, Supplier<End> own) {
         List<CompletableFuture<Boolean>> answers = members.stream()
-                .filter(member -> !member.store().equals(self.store()))
+                .filter(member -> !member.node().equals(self.node()))
                 .map(member -> isLogOlder(member, own))
                 .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
@@ -202,7 +200,7 @@ final class ConfirmedEntries {
             }
         } catch (IOException failed) {
             log.atDebug()
-                    .addKeyValue("cause", failed.toString())
+                    .addKeyValue("cause", Causes.message(failed))
                     .log("could not save the members' last confirmed log indexes");
         }
     }
@@ -216,11 +214,7 @@ final class ConfirmedEntries {
             ends.learn(division.getId(), TermIndex.valueOf(term, flushed));
         }
         senders.stream().forEach(sender -> ends.learn(sender.getFollowerId(), sender.confirmed()));
-        Set<RaftPeerId> members = Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-                .flatMap(role -> division.getRaftConf().getAllPeers(role).stream())
-                .map(RaftPeer::getId)
-                .collect(Collectors.toSet());
-        ends.keepOnly(members);
+        ends.keepOnly(RaftMembers.all(division.getRaftConf()));
     }
 
     /// Receives from the leader how far each member's log reaches, and records this in [LogEnds].

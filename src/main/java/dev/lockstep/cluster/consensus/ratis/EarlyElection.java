@@ -23,8 +23,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe.
 final class EarlyElection {
     private static final Logger log = LoggerFactory.getLogger(EarlyElection.class);
-    /// The delay between the election attempts of two nodes. It is longer than an election takes, because two
-    /// simultaneous elections would split the votes.
+    /// The delay between the attempts of two nodes. It exceeds an election's duration, so that no votes are split.
     private static final long TURN_MILLIS = 100;
 
     private final RaftServer server;
@@ -67,7 +66,7 @@ final class EarlyElection {
                             .setRequestorId(leader.toByteString())
                             .setReplyId(division.getId().toByteString())
                             .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
-                                    division.getGroup().getGroupId())))
+                                    division.getMemberId().getGroupId())))
                     .setLeaderLastEntry(last.toProto())
                     .build());
         } catch (IOException notNow) {

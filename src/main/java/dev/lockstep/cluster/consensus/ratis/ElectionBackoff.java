@@ -1,13 +1,13 @@
 package dev.lockstep.cluster.consensus.ratis;
 
-import dev.lockstep.cluster.consensus.transport.RatisInternals;
+import dev.lockstep.cluster.consensus.ratis.internals.RatisInternals;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.util.TimeDuration;
 
 /// Increases the election timeout after several failed elections (backoff). A vote takes two fsync calls. Without
 /// the backoff, no leader would ever be elected if these calls took longer than the election timeout. A new term
@@ -15,8 +15,7 @@ import org.apache.ratis.util.TimeDuration;
 /// timeout.
 ///
 /// Ratis 3.3.0 picks up changed timeout settings only for the first election after a start. This class therefore
-/// sets a Ratis field by reflection, so that Ratis treats each further election as the first. Only the timer
-/// thread uses this class.
+/// makes Ratis treat each further election as the first. Only the timer thread uses this class.
 final class ElectionBackoff {
     /// The number of Raft terms that may end without a leader before the election timeout is increased. Split
     /// votes can waste one or two terms even on fast disks.
@@ -34,23 +33,28 @@ final class ElectionBackoff {
     ElectionBackoff(RaftServer server, RaftServer.Division division) {
         this.settings = server.getProperties();
         this.division = division;
-        this.isFirstElection = (AtomicBoolean) RatisInternals.get(division, "firstElectionSinceStartup");
+        this.isFirstElection = RatisInternals.isFirstElection(division);
     }
 
     /// Adjusts the election timeout. Called once per second.
-    void adjust() {
+    ///
+    /// @param extra the additional time that the votes need on high-latency links
+    void adjust(Duration extra) {
         DivisionInfo info = division.getInfo();
         long term = info.getCurrentTerm();
-        if (info.getLeaderId() != null) {
-            failedTerms = 0;
+        boolean hasLeader = info.getLeaderId() != null;
+        failedTerms = hasLeader ? 0 : term == lastTerm ? failedTerms : failedTerms + 1;
+        int slower = failedTerms > TERMS_AT_FULL_PACE ? Math.min(failedTerms, SLOWER_MAX) : 1;
+        if (hasLeader) {
             isFirstElection.set(false);
-        } else if (term != lastTerm && ++failedTerms > TERMS_AT_FULL_PACE) {
-            long millis = (long) RatisConfig.SILENCE_MILLIS * Math.min(failedTerms, SLOWER_MAX);
-            // The maximum is set before the minimum, because the maximum must never be below the minimum.
+        } else if (slower > 1 || extra.isPositive()) {
+            long millis = (long) RatisConfig.SILENCE_MILLIS * slower + extra.toMillis();
+            // Ratis reads the two timeouts separately, and must never see a maximum below the minimum.
+            long minBefore =
+                    RaftServerConfigKeys.Rpc.firstElectionTimeoutMin(settings).toLong(TimeUnit.MILLISECONDS);
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
-                    settings, TimeDuration.valueOf(2 * millis, TimeUnit.MILLISECONDS));
-            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
-                    settings, TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS));
+                    settings, RatisSettings.millis(Math.max(2 * millis, minBefore)));
+            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, RatisSettings.millis(millis));
             isFirstElection.set(true);
         }
         lastTerm = term;

@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.consensus.ratis;
 
+import dev.lockstep.cluster.consensus.ratis.internals.RatisInternals;
 import dev.lockstep.cluster.link.NetworkLink;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,31 +27,28 @@ import org.jspecify.annotations.Nullable;
 /// A high-latency follower receives the entries compressed, and only as many at a time as the congestion window
 /// of its link allows.
 final class EntrySender extends GrpcLogAppender {
-    /// The time after which unacknowledged entries are resent. The delay gives Ratis enough time to process an
-    /// acknowledgement that has just arrived.
+    /// The wait before unacknowledged entries are resent. It lets Ratis process an acknowledgement that has arrived.
     private static final long UNCONFIRMED_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final AwaitForSignal signal = new KeptSignal("entry-sender", 0);
+    private final AwaitForSignal signal = new KeptSignal("entry-sender");
     private final long term;
     private final NetworkLink link;
     private final UnconfirmedEntries unconfirmed;
-    private final SenderDeadlines deadlines;
     private final SnapshotCatchUp catchUp;
     private boolean lacksSnapshot;
     private volatile long sentCommitIndex = -1;
+    private volatile long extraStepsBack;
     private long entriesSentNanos = System.nanoTime();
 
     EntrySender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, NetworkLink link) {
         super(server, leader, follower);
         this.link = link;
-        this.unconfirmed = new UnconfirmedEntries(link.entries());
-        this.deadlines = new SenderDeadlines(this, link);
+        this.unconfirmed = new UnconfirmedEntries(link);
         this.catchUp = new SnapshotCatchUp(this, link);
         this.term = server.getInfo().getCurrentTerm();
     }
 
-    /// Returns the index of the last entry that the follower has acknowledged to this sender, together with the
-    /// term of this leader.
+    /// Returns the index of the last entry that the follower has acknowledged to this sender, with the leader's term.
     TermIndex confirmed() {
         return TermIndex.valueOf(term, getFollower().getMatchIndex());
     }
@@ -77,7 +75,6 @@ final class EntrySender extends GrpcLogAppender {
         return null;
     }
 
-    /// Returns the first log index that must be kept for this follower. See [SnapshotCatchUp#neededIndex].
     long neededIndex() {
         return catchUp.neededIndex();
     }
@@ -88,11 +85,16 @@ final class EntrySender extends GrpcLogAppender {
     }
 
     private boolean isWindowFull() {
-        return link.isFar() && hasPendingDataRequests() && !link.entries().hasRoom();
+        return hasPendingDataRequests() && unconfirmed.isFull();
     }
 
-    /// Wakes up the sending thread if there is something to send. Ratis calls this method often, including after
-    /// each answer from any follower.
+    @Override
+    public boolean hasPendingDataRequests() {
+        return super.hasPendingDataRequests()
+                || (unconfirmed.isLate(getFollower().getNextIndex()) && RatisInternals.isConnected(this));
+    }
+
+    /// Wakes up the sending thread if there is something to send. Ratis calls this after each follower's answer.
     @Override
     public void notifyLogAppender() {
         unconfirmed.confirmed(getFollower().getMatchIndex());
@@ -135,15 +137,13 @@ final class EntrySender extends GrpcLogAppender {
             return withEntries(link.isFar() ? shortened(request) : request);
         }
         sentCommitIndex = request.getLeaderCommit();
-        deadlines.allowEntries(0);
         return request;
     }
 
     private AppendEntriesRequestProto withEntries(AppendEntriesRequestProto request) {
         sentCommitIndex = request.getLeaderCommit();
         entriesSentNanos = System.nanoTime();
-        deadlines.allowEntries(
-                unconfirmed.add(request.getEntriesList().getLast().getIndex(), request.getSerializedSize()));
+        unconfirmed.add(request.getEntriesList().getLast().getIndex(), request.getSerializedSize());
         return link.isFar() && link.takesCompressed() ? CompressedEntries.compress(request) : request;
     }
 
@@ -178,6 +178,21 @@ final class EntrySender extends GrpcLogAppender {
                 && System.nanoTime() - entriesSentNanos > UNCONFIRMED_NANOS) {
             getFollower().setNextIndex(last);
         }
+    }
+
+    /// Doubles the steps of the search for the last entry that both logs have. Ratis steps back by one entry, and
+    /// after ten steps it pauses for so long that a leader that needs this follower steps down.
+    @Override
+    protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
+        long next = super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
+        if (replyNextIndex != requestFirstIndex - 1) {
+            return next;
+        }
+        getFollower().getErrorState().updateErrorCount(false);
+        long lowest = Math.max(getFollower().getMatchIndex(), getRaftLog().getStartIndex()) + 1;
+        long steps = Math.clamp(next - lowest, 0, extraStepsBack);
+        extraStepsBack = 2 * steps + 1;
+        return next - steps;
     }
 
     /// Returns whether the follower has an entry that is committed, but has not been told about the commit yet.

@@ -1,7 +1,7 @@
 package dev.lockstep.cluster.consensus.ratis;
 
+import dev.lockstep.cluster.consensus.ratis.internals.RatisInternals;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
-import dev.lockstep.cluster.consensus.transport.RatisInternals;
 import dev.lockstep.cluster.link.NetworkLink;
 import dev.lockstep.cluster.link.NetworkLinks;
 import java.util.Collection;
@@ -30,6 +30,7 @@ final class EntrySenders {
     void add(EntrySender sender) {
         senders.removeIf(before -> before.getFollowerId().equals(sender.getFollowerId()));
         senders.add(sender);
+        keepIfMember(sender);
     }
 
     Stream<EntrySender> stream() {
@@ -49,19 +50,19 @@ final class EntrySenders {
                 .findFirst();
     }
 
-    /// Marks all current members as caught up. Called on the leader before each membership change. If a change
-    /// fails because a new node is slow, Ratis stops the senders of all followers that have not caught up. Ratis
-    /// 3.3.0 never counts a learner as caught up, so one slow new node would cut off all learners until the next
-    /// leader is elected. Marking the members is safe, because a node becomes a member only after it has caught
-    /// up.
+    /// Called on the leader before each membership change.
     void keepMembers(RaftServer.Division division) {
         // Ratis holds the same lock when it decides which new nodes have caught up.
         synchronized (division) {
-            for (EntrySender sender : senders) {
-                if (RaftMembers.isIn(sender.getFollowerId(), division.getRaftConf())) {
-                    RatisInternals.call(sender.getFollower(), "catchUp");
-                }
-            }
+            senders.forEach(EntrySenders::keepIfMember);
+        }
+    }
+
+    /// Marks a member as caught up, which it was when it joined. When a membership change fails, Ratis stops all
+    /// senders without this mark, and it marks neither new learners nor the followers of restarted senders.
+    private static void keepIfMember(EntrySender sender) {
+        if (RaftMembers.isIn(sender.getFollowerId(), sender.getServer().getRaftConf())) {
+            RatisInternals.markCaughtUp(sender.getFollower());
         }
     }
 }

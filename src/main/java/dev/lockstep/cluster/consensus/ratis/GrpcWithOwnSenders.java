@@ -31,39 +31,27 @@ public final class GrpcWithOwnSenders implements RpcType {
 
     @Override
     public RpcFactory newFactory(Parameters parameters) {
-        return new TellingFactory(
-                parameters,
-                parameters.getNonNull(CONFIRMED, ConfirmedEntries.class),
-                parameters.getNonNull(SENDERS, EntrySenders.class));
-    }
+        ConfirmedEntries confirmed = parameters.getNonNull(CONFIRMED, ConfirmedEntries.class);
+        EntrySenders senders = parameters.getNonNull(SENDERS, EntrySenders.class);
+        return new GrpcFactory(parameters) {
+            // Ratis sometimes creates two senders for one follower, and only the first may be an IdleSender.
+            // This map has the leadership in which each follower got its first sender.
+            private final Map<RaftPeerId, LeaderState> idle = new ConcurrentHashMap<>();
 
-    private static final class TellingFactory extends GrpcFactory {
-        private final ConfirmedEntries confirmed;
-        private final EntrySenders senders;
-        /// Ratis sometimes creates two senders for one follower, and only the first may be an [IdleSender].
-        /// For each follower, this map remembers the leadership (`LeaderState`) in which the first sender was
-        /// created.
-        private final Map<RaftPeerId, LeaderState> idle = new ConcurrentHashMap<>();
-
-        private TellingFactory(Parameters parameters, ConfirmedEntries confirmed, EntrySenders senders) {
-            super(parameters);
-            this.confirmed = confirmed;
-            this.senders = senders;
-        }
-
-        @Override
-        public GrpcServices newRaftServerRpc(RaftServer server) {
-            return super.newRaftServerRpc(StoredEntries.confirmedBy(server, confirmed));
-        }
-
-        @Override
-        public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-            if (IdleSender.isOneOfTwo(server, follower) && !leader.equals(idle.put(follower.getId(), leader))) {
-                return new IdleSender(server, leader, follower);
+            @Override
+            public GrpcServices newRaftServerRpc(RaftServer server) {
+                return super.newRaftServerRpc(new StoredEntries(server, confirmed, senders));
             }
-            EntrySender sender = new EntrySender(server, leader, follower, senders.linkTo(follower.getId()));
-            senders.add(sender);
-            return sender;
-        }
+
+            @Override
+            public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+                if (IdleSender.isOneOfTwo(server, follower) && !leader.equals(idle.put(follower.getId(), leader))) {
+                    return new IdleSender(server, leader, follower);
+                }
+                EntrySender sender = new EntrySender(server, leader, follower, senders.linkTo(follower.getId()));
+                senders.add(sender);
+                return sender;
+            }
+        };
     }
 }

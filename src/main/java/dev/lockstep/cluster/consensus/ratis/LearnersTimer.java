@@ -1,7 +1,9 @@
 package dev.lockstep.cluster.consensus.ratis;
 
-import dev.lockstep.cluster.consensus.transport.RatisInternals;
-import java.util.List;
+import dev.lockstep.base.failure.Io;
+import dev.lockstep.cluster.consensus.ratis.internals.RatisInternals;
+import dev.lockstep.cluster.consensus.transport.RaftMembers;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
@@ -16,11 +18,11 @@ import org.apache.ratis.server.RaftServer;
 final class LearnersTimer {
     private LearnersTimer() {}
 
-    /// Makes this node a learner if it has been demoted from a voter to a reader. Ratis only ever changes the
-    /// role in the other direction.
+    /// Makes this node a learner as soon as its demotion from a voter to a reader begins. Ratis only ever changes
+    /// the role in the other direction, and closes the log if a node that is being demoted starts an election.
     static void followDemotion(RaftServer.Division division) {
         if (division.getInfo().isFollower()
-                && division.getRaftConf().getPeer(division.getId(), RaftPeerRole.LISTENER) != null) {
+                && RaftMembers.is(RaftPeerRole.LISTENER, division.getId(), division.getRaftConf())) {
             becomeLearnerUnlessVoter(division);
         }
     }
@@ -31,19 +33,33 @@ final class LearnersTimer {
     /// soon as the leader stops responding, and then close its log because it is not a voter.
     static void becomeLearnerUnlessVoter(RaftServer.Division division) {
         synchronized (division) {
-            if (division.getInfo().isFollower() && division.getRaftConf().getPeer(division.getId()) == null) {
-                RatisInternals.call(
-                        division,
-                        "setRole",
-                        List.of(RaftPeerRole.class, Object.class),
-                        RaftPeerRole.LISTENER,
-                        "no voter");
+            if (division.getInfo().isFollower()
+                    && !RaftMembers.is(RaftPeerRole.FOLLOWER, division.getId(), division.getRaftConf())) {
+                RatisInternals.setRole(division, RaftPeerRole.LISTENER);
             }
         }
     }
 
-    /// Stops the election timer thread if this node is a learner. The caller must not hold the lock of
-    /// `division`.
+    /// Answers a request for a vote as a follower, even on a learner. A candidate asks only the voters in its own
+    /// member list, which may be newer than this node's list. Ratis refuses the vote, so no leader might ever be
+    /// elected (see section 4.1 of Ongaro's dissertation).
+    static <T> T voting(RaftServer.Division division, Io.Supplier<T> vote) throws IOException {
+        end(division);
+        synchronized (division) {
+            if (division.getInfo().isListener()) {
+                RatisInternals.setRole(division, RaftPeerRole.FOLLOWER);
+                try {
+                    return vote.get();
+                } finally {
+                    RatisInternals.setRole(division, RaftPeerRole.LISTENER);
+                    var _ = RatisInternals.stopElectionTimer(division);
+                }
+            }
+        }
+        return vote.get();
+    }
+
+    /// Stops the election timer thread of a learner. The caller must not hold the lock of `division`.
     static void end(RaftServer.Division division) {
         if (division.getInfo().getCurrentRole() == RaftPeerRole.LISTENER) {
             stop(division).join();
@@ -55,8 +71,7 @@ final class LearnersTimer {
             if (division.getInfo().getCurrentRole() != RaftPeerRole.LISTENER) {
                 return CompletableFuture.completedFuture(null);
             }
-            Object role = RatisInternals.call(division, "getRole");
-            return (CompletableFuture<?>) RatisInternals.call(role, "shutdownFollowerState");
+            return RatisInternals.stopElectionTimer(division);
         }
     }
 }

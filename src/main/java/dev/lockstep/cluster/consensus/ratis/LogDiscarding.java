@@ -1,7 +1,7 @@
 package dev.lockstep.cluster.consensus.ratis;
 
 import dev.lockstep.base.failpoint.FailPoint;
-import dev.lockstep.cluster.consensus.transport.RatisInternals;
+import dev.lockstep.cluster.consensus.ratis.internals.RatisInternals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +10,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 
 /// Deletes the beginning of the log from the disk when an administrator erases a file. Ratis deletes only whole
@@ -32,7 +31,7 @@ record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, 
         RaftStorageDirectory home = division.getRaftStorage().getStorageDir();
         List<Matcher> segments = named(home.getCurrentDir().toPath(), SEGMENT, logIndex);
         if (segments.stream().anyMatch(segment -> segment.group(2) == null)) {
-            closeOpenSegment(logIndex);
+            RatisInternals.closeOpenSegment(division.getRaftLog(), logIndex);
             return false;
         }
         // The snapshot must include the first entry after the segments that will be deleted. This ensures that
@@ -64,23 +63,6 @@ record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, 
             return files.map(file -> name.matcher(file.getFileName().toString()))
                     .filter(found -> found.matches() && Long.parseLong(found.group(1)) <= logIndex)
                     .toList();
-        }
-    }
-
-    /// Closes the open segment in the same way as Ratis does when it installs a snapshot. Ratis opens a new
-    /// segment for the next entry.
-    private void closeOpenSegment(long logIndex) {
-        RaftLogBase log = (RaftLogBase) division.getRaftLog();
-        try (var _ = log.writeLock()) {
-            Object cache = RatisInternals.call(log, "getRaftLogCache");
-            Object open = RatisInternals.call(cache, "getOpenSegment");
-            if (open != null
-                    && (long) RatisInternals.call(open, "getStartIndex") <= logIndex
-                    && (boolean) RatisInternals.call(open, "hasEntries")) {
-                Object worker = RatisInternals.get(log, "fileLogWorker");
-                RatisInternals.call(worker, "closeLogSegment", List.of(open.getClass()), open);
-                RatisInternals.call(cache, "rollOpenSegment", List.of(boolean.class), false);
-            }
         }
     }
 }

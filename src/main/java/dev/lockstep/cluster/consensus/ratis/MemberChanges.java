@@ -41,8 +41,12 @@ record MemberChanges(
     private static final long FEED_MILLIS = 100;
     private static final long SILENT_MILLIS = 5_000;
     private static final long LOST_MILLIS = 30_000;
+    private static final String LEAVING = "the leader is leaving the cluster: repeat the command";
 
     CompletableFuture<Long> change(MemberChange change) {
+        if (isLeaving()) {
+            return failed(LEAVING);
+        }
         RaftConfiguration now = division.getRaftConf();
         Collection<RaftPeer> voters = now.getCurrentPeers();
         Collection<RaftPeer> learners = now.getCurrentPeers(RaftPeerRole.LISTENER);
@@ -73,7 +77,7 @@ record MemberChanges(
         SetConfigurationRequest request = new SetConfigurationRequest(
                 client,
                 server.getId(),
-                division.getGroup().getGroupId(),
+                division.getMemberId().getGroupId(),
                 calls.incrementAndGet(),
                 SetConfigurationRequest.Arguments.newBuilder()
                         .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
@@ -94,6 +98,12 @@ record MemberChanges(
                 timer.scheduleAtFixedRate(() -> feed(change, changed), FEED_MILLIS, FEED_MILLIS, TimeUnit.MILLISECONDS);
         var _ = changed.thenRunAsync(() -> requireSender(RaftMembers.peerId(change.member())), timer);
         return changed.whenComplete((index, failure) -> feeding.cancel(false));
+    }
+
+    /// A leader that has removed itself closes its log while it holds the server's lock, and waits for all
+    /// requests to finish. A request that needs this lock would cause a deadlock.
+    private boolean isLeaving() {
+        return !RaftMembers.isIn(server.getId(), division.getRaftConf());
     }
 
     /// Gives up the leadership if the thread that sends log entries to a new member has stopped. Ratis may
@@ -132,13 +142,16 @@ record MemberChanges(
         return division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
                 .filter(follower -> follower.getId().getId().equals(peer.toByteString()))
                 .mapToLong(ServerRpcProto::getLastRpcElapsedTimeMs)
-                .findFirst();
+                .min(); // An IdleSender never gets an answer.
     }
 
     /// @param to the new leader, or null to step down and let any node be elected
     CompletableFuture<Long> transfer(@Nullable RaftPeerId to) {
+        if (isLeaving()) {
+            return failed(LEAVING);
+        }
         TransferLeadershipRequest request = new TransferLeadershipRequest(
-                client, server.getId(), division.getGroup().getGroupId(), calls.incrementAndGet(), to, 10_000);
+                client, server.getId(), division.getMemberId().getGroupId(), calls.incrementAndGet(), to, 10_000);
         try {
             return server.transferLeadershipAsync(request)
                     .thenApply(reply -> checked(reply).getLogIndex());

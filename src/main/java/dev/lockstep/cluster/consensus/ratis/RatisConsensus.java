@@ -1,6 +1,8 @@
 package dev.lockstep.cluster.consensus.ratis;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.failure.Causes;
+import dev.lockstep.base.failure.CodedException;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Limits;
@@ -18,6 +20,7 @@ import dev.lockstep.cluster.consensus.MemberList;
 import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import dev.lockstep.cluster.consensus.RemovedFromCluster;
 import dev.lockstep.cluster.consensus.ReplicatedState;
+import dev.lockstep.cluster.consensus.ratis.internals.RatisInternals;
 import dev.lockstep.cluster.consensus.ratis.snapshot.Compaction;
 import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotSchedule;
 import dev.lockstep.cluster.consensus.ratis.storage.LogEnds;
@@ -27,7 +30,6 @@ import dev.lockstep.cluster.consensus.ratis.storage.MembersFile;
 import dev.lockstep.cluster.consensus.ratis.storage.OpenSegment;
 import dev.lockstep.cluster.consensus.ratis.storage.ReplayedSegments;
 import dev.lockstep.cluster.consensus.ratis.storage.VoteFile;
-import dev.lockstep.cluster.consensus.transport.Causes;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
 import java.io.IOException;
@@ -43,6 +45,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
@@ -89,8 +92,9 @@ public final class RatisConsensus implements Consensus {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(2500);
     private static final Duration MEMBERS_TIMEOUT = Duration.ofSeconds(30);
-    /// The time without a message after which a peer counts as unresponsive. A healthy peer sends Raft messages
-    /// several times per second.
+    private static final Duration TRANSFER_RETRIES = Duration.ofSeconds(10);
+    private static final Executor TRANSFER_PAUSE = CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
+    /// The silence after which a peer counts as unresponsive. A healthy peer sends several Raft messages a second.
     private static final long UNHEARD_MILLIS = 1_500;
 
     private final RatisConfig config;
@@ -136,20 +140,20 @@ public final class RatisConsensus implements Consensus {
             var _ = write(LogFrame.nothing());
         });
         this.own = new OwnProposals(port, order, new EarlyElection(server, division, timer));
-        AdaptiveElectionTimeout patience = new AdaptiveElectionTimeout(division, port.lines());
+        AdaptiveElectionTimeout timeouts = new AdaptiveElectionTimeout(division, senders);
         machine.onNewLeader(() -> {
-            patience.adjust();
+            timeouts.keepLeading();
             own.leaderHasChanged();
         });
         SilentPeers silent = new SilentPeers(port, TERM, this::unheard, SilentPeers.reconnecting(server));
-        ElectionBackoff pace = new ElectionBackoff(server, division);
+        ElectionBackoff backoff = new ElectionBackoff(server, division);
+        FailedConnections connections = new FailedConnections(division);
         Periodic.Task upkeep = () -> {
-            // A member list can also arrive in a snapshot, which bypasses the check in StoredEntries.
-            LearnersTimer.followDemotion(division);
             silent.ask();
+            connections.reset();
             confirmed.remember(division);
-            pace.adjust();
-            patience.adjust();
+            backoff.adjust(timeouts.extraForVotes());
+            timeouts.keepLeading();
         };
         this.eachSecond = Periodic.every("consensus-upkeep", Duration.ofSeconds(1), upkeep, defect -> {
             // The failure is ignored if the Ratis server has stopped, because its log cannot be read then. The
@@ -166,6 +170,7 @@ public final class RatisConsensus implements Consensus {
     /// @throws IOException if the directory is damaged, belongs to a different state directory, or is missing
     ///     although this is not the node's first start
     public static RatisConsensus start(RatisConfig config, PeerPort port, ReplicatedState state) throws IOException {
+        RatisInternals.requireSupportedVersion();
         RaftGroupId groupId = RaftGroupId.valueOf(config.group());
         boolean isFormatted =
                 Files.exists(config.directory().resolve(config.group().toString()));
@@ -223,7 +228,7 @@ public final class RatisConsensus implements Consensus {
         startLog(config, port.address(), server, machine);
         requireUnbroken(config, server, machine, state.appliedIndex());
         RatisConsensus consensus = new RatisConsensus(config, port, server, machine, senders, confirmed, isOlder);
-        machine.replays(ReplayedSegments.of(consensus.division.getRaftLog(), lastClosedIndex));
+        machine.replays(new ReplayedSegments(consensus.division.getRaftLog(), lastClosedIndex));
         port.serve(PeerPort.LOG_CALLS, (caller, method, request) -> consensus.serve(method, request));
         return consensus;
     }
@@ -257,20 +262,25 @@ public final class RatisConsensus implements Consensus {
             throw new LostStore(damaged + " (" + Causes.root(failed).getMessage() + ")", failed);
         }
         RaftServer.Division started = server.getDivision(RaftGroupId.valueOf(config.group()));
-        machine.started(() -> whyStopped(started));
+        machine.started(() -> whyStopped(started), () -> RatisInternals.stopEviction(started.getRaftLog()));
         if (!started.getInfo().isAlive()) {
             machine.stopping();
             server.close();
             throw new LostStore(damaged);
         }
         LearnersTimer.becomeLearnerUnlessVoter(started);
-        IdleWakeups.rest(server, started);
+        // The pause monitor wakes up several times per second, to make a leader step down after a long pause of
+        // the process. That is unnecessary, because the first answer of a follower reports the new leader.
+        RatisInternals.stopPauseMonitor(server);
     }
 
+    /// Only a leader or a candidate closes its log because it was removed. A node that is joining is not in the
+    /// member list either, but it is neither of those.
     private static IOException whyStopped(RaftServer.Division division) {
-        return RaftMembers.isIn(division.getId(), division.getRaftConf())
-                ? new IOException("the Raft log stopped unexpectedly")
-                : new RemovedFromCluster(RaftMembers.node(division.getId()));
+        DivisionInfo info = division.getInfo();
+        return (info.isLeader() || info.isCandidate()) && !RaftMembers.isIn(division.getId(), division.getRaftConf())
+                ? new RemovedFromCluster(RaftMembers.node(division.getId()))
+                : new IOException("the Raft log stopped unexpectedly");
     }
 
     /// Refuses to start if acknowledged entries are missing from this node's log. If the snapshot that precedes a
@@ -413,9 +423,8 @@ public final class RatisConsensus implements Consensus {
                 .thenApply(answer -> answer.buffer().getLong());
     }
 
-    /// Answers the calls of other nodes. Most calls are answered only if this node is the leader. Each call runs
-    /// on its own virtual thread.
-    Bytes serve(String method, Bytes request) throws IOException {
+    /// Answers the calls of other nodes, each on its own virtual thread. Only the leader answers most of them.
+    Bytes serve(String method, Bytes request) throws IOException, InterruptedException {
         if (method.equals(TERM)) {
             return leadership.answer();
         }
@@ -437,12 +446,9 @@ public final class RatisConsensus implements Consensus {
                 case TRANSFER ->
                     changes.transfer(
                             RaftMembers.peerId(MemberCodec.decode(Messages.decode(Wire.Member.parser(), request))));
-                default -> throw new IOException("no such call: " + method);
+                default -> throw CodedException.unknownCall(method);
             };
             return Bytes.ofLong(answer.get(MEMBERS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new IOException("the node is stopping", interrupted);
         } catch (ExecutionException | TimeoutException failure) {
             throw new IOException("the request failed: " + Causes.text(failure), failure);
         }
@@ -476,12 +482,29 @@ public final class RatisConsensus implements Consensus {
         } catch (IOException injected) {
             return CompletableFuture.failedFuture(injected);
         }
+        return transfer(to, System.nanoTime() + TRANSFER_RETRIES.toNanos());
+    }
+
+    /// Repeats a failed transfer until the deadline, because another node may win the election.
+    private CompletableFuture<Void> transfer(Member to, long deadlineNanos) {
+        RaftPeerId peer = RaftMembers.peerId(to);
         return atLeader(
                         TRANSFER,
                         Messages.encode(MemberCodec.encode(to)),
                         MEMBERS_TIMEOUT,
-                        () -> changes.transfer(RaftMembers.peerId(to)))
-                .thenAccept(index -> {});
+                        () -> changes.transfer(peer))
+                .thenAccept(index -> {})
+                .exceptionallyComposeAsync(
+                        failure -> {
+                            log.atDebug().setCause(failure).log("a transfer of the leadership has failed");
+                            return System.nanoTime() - deadlineNanos < 0
+                                            && division.getInfo().isAlive()
+                                    ? transfer(to, deadlineNanos)
+                                    : failed(
+                                            to.node()
+                                                    + " did not become the leader: check with `lockstep status` that it is running and that no member is joining or leaving, and repeat the command");
+                        },
+                        TRANSFER_PAUSE);
     }
 
     @Override
@@ -551,7 +574,7 @@ public final class RatisConsensus implements Consensus {
         try {
             closed.get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException unended) {
-            log.atInfo().log("peer connections did not close in time");
+            log.atDebug().log("peer connections did not close in time");
         } catch (ExecutionException failure) {
             throw new IllegalStateException("cannot close the log", failure.getCause());
         } catch (InterruptedException interrupted) {

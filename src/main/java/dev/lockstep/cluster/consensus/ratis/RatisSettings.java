@@ -5,6 +5,7 @@ import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotSender;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
@@ -17,6 +18,12 @@ import org.apache.ratis.util.TimeDuration;
 /// Builds the Ratis configuration. The comments explain why the values differ from the defaults.
 final class RatisSettings {
 
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+
+    /// The maximum number of append requests in flight to one follower. It limits how many unapplied entries a
+    /// node receives when it catches up after being offline (see [StoredEntries]).
+    static final int REQUESTS_MAX = 4;
+
     private RatisSettings() {}
 
     static RaftProperties of(RatisConfig config, Address listen) {
@@ -26,6 +33,9 @@ final class RatisSettings {
         log(properties, config);
         snapshots(properties);
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
+        // LeadershipProof replaces this check. Ratis sometimes loses the request for its heartbeat, and the read
+        // then waits for the next regular one.
+        RaftServerConfigKeys.Read.setLeaderHeartbeatCheckEnabled(properties, false);
         return properties;
     }
 
@@ -35,9 +45,7 @@ final class RatisSettings {
         GrpcConfigKeys.Server.setPort(properties, listen.port());
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(Limits.MESSAGE_BYTES_MAX));
         GrpcConfigKeys.setFlowControlWindow(properties, SizeInBytes.valueOf("4MB"));
-        // This setting limits how many unapplied entries a node receives when it catches up after being offline
-        // (see StoredEntries).
-        GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 4);
+        GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, REQUESTS_MAX);
         // The default thread pools grow with the number of cores, although these threads mostly wait.
         RaftServerConfigKeys.ThreadPool.setClientSize(properties, 4);
         RaftServerConfigKeys.ThreadPool.setServerSize(properties, 4);
@@ -52,7 +60,7 @@ final class RatisSettings {
         // By default, a leader that has lost its majority does not stand for election for ten seconds. If only
         // that node has the newest entries and a third member is down, no leader can be elected during that time.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2L * config.silenceMillis()));
-        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(2000));
+        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(REQUEST_TIMEOUT.toMillis()));
         RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, TimeDuration.valueOf(30, TimeUnit.DAYS));
         // By default, Ratis shuts down after a process pause of one minute. Such a pause occurs, for example, in
         // a paused container or in a virtual machine that is being copied.
@@ -109,7 +117,7 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     }
 
-    private static TimeDuration millis(long millis) {
+    static TimeDuration millis(long millis) {
         return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
     }
 }

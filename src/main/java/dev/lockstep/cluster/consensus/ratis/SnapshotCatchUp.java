@@ -1,7 +1,7 @@
 package dev.lockstep.cluster.consensus.ratis;
 
+import dev.lockstep.base.failure.Causes;
 import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotSender;
-import dev.lockstep.cluster.consensus.transport.Causes;
 import dev.lockstep.cluster.link.NetworkLink;
 import java.io.IOException;
 import java.time.Duration;
@@ -105,8 +105,7 @@ final class SnapshotCatchUp {
         return true;
     }
 
-    /// Returns the first log index that must be kept for this follower, or [Long#MAX_VALUE] if there is none.
-    /// Thread-safe.
+    /// Returns the first log index that must be kept for this follower, or else [Long#MAX_VALUE]. Thread-safe.
     long neededIndex() {
         boolean isAlive =
                 sender.isRunning() && follower.getLastRpcResponseTime().elapsedTimeMs() < SILENCE_MAX.toMillis();

@@ -2,15 +2,12 @@ package dev.lockstep.cluster.consensus.ratis;
 
 import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.base.periodic.Polling;
-import dev.lockstep.cluster.consensus.ratis.snapshot.OverlappingLog;
-import dev.lockstep.cluster.consensus.ratis.snapshot.ReceivedParts;
-import dev.lockstep.cluster.consensus.ratis.storage.MembersFile;
-import dev.lockstep.cluster.consensus.ratis.storage.UnappliedEntries;
+import dev.lockstep.cluster.consensus.ratis.internals.RatisInternals;
+import dev.lockstep.cluster.consensus.ratis.storage.LostEntries;
 import dev.lockstep.cluster.consensus.ratis.storage.VoteFile;
+import dev.lockstep.cluster.consensus.transport.RaftMembers;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,14 +19,16 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.ProtoUtils;
-import org.jspecify.annotations.Nullable;
 
 /// Ensures that a follower acknowledges log entries only once they are on its disk, because the leader counts an
 /// acknowledged entry towards the majority.
@@ -44,12 +43,9 @@ import org.jspecify.annotations.Nullable;
 /// applies them, and Ratis keeps unapplied entries in memory. Entries that are already committed are therefore
 /// acknowledged only once all earlier entries are applied, or after [#APPLY_MAX].
 ///
-/// Likewise, this node sends its vote only after the vote is on disk.
-///
-/// Thread-safe.
-final class StoredEntries {
-    /// The maximum wait for entries to reach the disk. After this time the request fails, and the leader resends
-    /// the entries.
+/// This node also sends its vote only after the vote is on disk. Thread-safe.
+final class StoredEntries extends ForwardingRaftServer {
+    /// The maximum wait for entries to reach the disk. The request then fails, and the leader resends the entries.
     private static final Duration WRITE_MAX = Duration.ofSeconds(10);
 
     /// The maximum wait for earlier entries to be applied. The wait is shorter than the leader's request timeout,
@@ -60,81 +56,73 @@ final class StoredEntries {
     private static final Executor WAITING =
             task -> Thread.ofVirtual().name("stored-entries").start(task);
 
-    private final RaftServer server;
     private final ConfirmedEntries confirmed;
-    private volatile @Nullable UnappliedEntries unapplied;
+    private final EntrySenders senders;
+    private final SnapshotReceiver snapshots = new SnapshotReceiver();
+    private volatile boolean isTruncating;
 
-    private StoredEntries(RaftServer server, ConfirmedEntries confirmed) {
-        this.server = server;
+    StoredEntries(RaftServer server, ConfirmedEntries confirmed, EntrySenders senders) {
+        super(server);
         this.confirmed = confirmed;
+        this.senders = senders;
     }
 
-    /// Wraps the Ratis server, so that the server sends acknowledgements and votes only once they are backed by
-    /// data on disk.
-    static RaftServer confirmedBy(RaftServer server, ConfirmedEntries confirmed) {
-        StoredEntries entries = new StoredEntries(server, confirmed);
-        return (RaftServer) Proxy.newProxyInstance(
-                RaftServer.class.getClassLoader(),
-                new Class<?>[] {RaftServer.class},
-                (_, method, arguments) -> switch (method.getName()) {
-                    case "appendEntriesAsync" ->
-                        entries.append(CompressedEntries.expand((AppendEntriesRequestProto) arguments[0], server));
-                    case "requestVote" -> entries.vote((RequestVoteRequestProto) arguments[0]);
-                    case "installSnapshot" -> entries.receive((InstallSnapshotRequestProto) arguments[0]);
-                    default -> entries.call(method, arguments);
-                });
-    }
-
-    private Object call(Method method, Object @Nullable [] arguments) throws Throwable {
-        try {
-            return method.invoke(server, arguments);
-        } catch (InvocationTargetException failed) {
-            throw failed.getTargetException();
-        }
-    }
-
-    private synchronized InstallSnapshotReplyProto receive(InstallSnapshotRequestProto part) throws IOException {
-        RaftServer.Division division = division(part.getServerRequest());
-        OverlappingLog.resolve(part, division);
-        InstallSnapshotReplyProto reply = server.installSnapshot(withoutKnownMembers(part, division));
-        if (part.getSnapshotChunk().getRequestIndex() == 0 && reply.getResult() == InstallSnapshotResult.SUCCESS) {
-            ReceivedParts.removeAllBut(
-                    division.getRaftStorage(), part.getSnapshotChunk().getRequestId());
+    @Override
+    public synchronized InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto part) throws IOException {
+        enterTerm(part.getServerRequest(), part.getLeaderTerm());
+        InstallSnapshotReplyProto reply = snapshots.receive(part, division(part.getServerRequest()));
+        if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
+            heard(part.getServerRequest());
         }
         return reply;
     }
 
-    /// Removes the member list from a snapshot part if this node already has that list. For each part that
-    /// contains a member list, Ratis 3.3.0 removes its own list and then sets it again, without a lock. An
-    /// election that begins between these two actions uses an earlier list. If this node is not a voter in the
-    /// earlier list, Ratis stops the log.
-    private static InstallSnapshotRequestProto withoutKnownMembers(
-            InstallSnapshotRequestProto part, RaftServer.Division division) throws IOException {
-        if (!part.hasLastRaftConfigurationLogEntryProto()) {
-            return part;
-        }
-        LogEntryProto members = part.getLastRaftConfigurationLogEntryProto();
-        boolean isKnown = division.getRaftConf().equals(LogProtoUtils.toRaftConfiguration(members))
-                && MembersFile.of(division).isStored(members.getIndex());
-        return isKnown
-                ? part.toBuilder().clearLastRaftConfigurationLogEntryProto().build()
-                : part;
-    }
-
-    /// Answers a vote request, and makes a granted vote durable. Ratis renames the vote file into place, but the
-    /// rename is durable only after an fsync of the directory.
-    private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+    /// Answers a vote request, and makes a granted vote durable (see [VoteFile#sync]).
+    @Override
+    public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         RaftServer.Division division = division(request.getServerRequest());
         confirmed.requireWhole(request, division);
-        RequestVoteReplyProto reply = server.requestVote(request);
-        if (reply.getServerReply().getSuccess()) {
+        RequestVoteReplyProto reply = LearnersTimer.voting(division, () -> server.requestVote(request));
+        RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        RequestVoteReplyProto.Builder answer = reply.toBuilder();
+        if (reply.getServerReply().getSuccess() || voteIfPromoted(request, candidate, division)) {
             VoteFile.sync(division);
+            answer.getServerReplyBuilder().setSuccess(true);
         }
-        return reply;
+        // Ratis also tells a candidate to shut down if that node has only missed its demotion to a reader.
+        return (RaftMembers.isIn(candidate, division.getRaftConf()) ? answer.clearShouldShutdown() : answer).build();
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+    /// Ratis refuses a candidate whose promotion this node has missed, although the election may need this vote.
+    private static boolean voteIfPromoted(RequestVoteRequestProto request, RaftPeerId candidate, Division division) {
+        synchronized (division) {
+            long term = request.getCandidateTerm();
+            boolean isGranted = !RaftMembers.is(RaftPeerRole.FOLLOWER, candidate, division.getRaftConf())
+                    && !division.getInfo().isListener()
+                    && division.getInfo().getLeaderId() == null
+                    && (request.getPreVote() || term > division.getInfo().getCurrentTerm())
+                    && LostEntries.lastEntry(division).compareTo(TermIndex.valueOf(request.getCandidateLastEntry()))
+                            < 0;
+            if (isGranted && !request.getPreVote()) {
+                RatisInternals.grantVote(division, candidate, term);
+            }
+            return isGranted;
+        }
+    }
+
+    @Override
+    public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
+        return IOUtils.getFromFuture(appendEntriesAsync(request), () -> "the log entries");
+    }
+
+    @Override
+    public CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(AppendEntriesRequestProto received)
+            throws IOException {
+        AppendEntriesRequestProto request = CompressedEntries.expand(received, server);
         return answered(request).thenApply(reply -> {
+            if (reply.getResult() != AppendResult.NOT_LEADER) {
+                heard(request.getServerRequest());
+            }
             if (reply.getResult() == AppendResult.INCONSISTENCY) {
                 confirmed.refused(request, division(request.getServerRequest()));
             } else if (reply.getResult() == AppendResult.SUCCESS && request.getEntriesCount() > 0) {
@@ -147,6 +135,11 @@ final class StoredEntries {
         });
     }
 
+    private void heard(RaftRpcRequestProto fromLeader) {
+        new AdaptiveElectionTimeout(division(fromLeader), senders)
+                .heardFrom(RaftPeerId.valueOf(fromLeader.getRequestorId()));
+    }
+
     private void makeTermDurable(AppendEntriesRequestProto request) {
         try {
             confirmed.makeTermDurable(request.getLeaderTerm(), division(request.getServerRequest()));
@@ -157,10 +150,11 @@ final class StoredEntries {
 
     private CompletableFuture<AppendEntriesReplyProto> answered(AppendEntriesRequestProto request) throws IOException {
         if (request.getEntriesCount() == 0) {
-            return server.appendEntriesAsync(request);
+            return server.appendEntriesAsync(isTruncating ? withoutCommit(request) : request);
         }
+        enterTerm(request.getServerRequest(), request.getLeaderTerm());
         return appendInTurn(request).thenCompose(reply -> {
-            unapplied(request).dropFromMemory(request.getEntriesList());
+            dropFromMemory(request);
             if (reply.getResult() != AppendResult.SUCCESS || (isStored(request, reply) && !isFarAhead(request))) {
                 return CompletableFuture.completedFuture(reply);
             }
@@ -168,17 +162,26 @@ final class StoredEntries {
         });
     }
 
-    private UnappliedEntries unapplied(AppendEntriesRequestProto request) {
-        UnappliedEntries known = unapplied;
-        if (known == null) {
-            known = new UnappliedEntries(division(request.getServerRequest()));
-            unapplied = known;
+    /// A replaced leader appends entries until it learns the new term, so it must learn it before its log is examined.
+    private void enterTerm(RaftRpcRequestProto fromLeader, long term) throws IOException {
+        if (term > division(fromLeader).getInfo().getCurrentTerm()) {
+            var _ = server.appendEntries(AppendEntriesRequestProto.newBuilder()
+                    .setServerRequest(fromLeader)
+                    .setLeaderTerm(term)
+                    .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+                    .setInitializing(true)
+                    .build());
         }
-        return known;
     }
 
-    /// Appends the entries of a request to the log. Only one request is processed at a time. Returns once the
-    /// entries are in the in-memory log.
+    /// Ratis keeps each entry in memory until it is applied, although it could read the entry from the log. The
+    /// heap would fill up if small files arrive faster than the node can write them to the folder.
+    private void dropFromMemory(AppendEntriesRequestProto request) {
+        Division division = division(request.getServerRequest());
+        request.getEntriesList().forEach(entry -> RatisInternals.dropTransaction(division, TermIndex.valueOf(entry)));
+    }
+
+    /// Appends the entries of one request at a time. Returns once they are in the in-memory log.
     private synchronized CompletableFuture<AppendEntriesReplyProto> appendInTurn(AppendEntriesRequestProto request)
             throws IOException {
         RaftServer.Division division = division(request.getServerRequest());
@@ -188,9 +191,52 @@ final class StoredEntries {
         if (isBeforeMembers && last.equals(division.getRaftLog().getTermIndex(last.getIndex()))) {
             return confirmAgain(request, last);
         }
+        return replacesEntries(request, division.getRaftLog())
+                ? truncateAndAppend(request, division)
+                : append(request, division);
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request, Division division)
+            throws IOException {
         CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(request);
         LearnersTimer.followDemotion(division);
         return reply;
+    }
+
+    /// Until the files are truncated, Ratis takes the replaced entries on the disk for the new ones, and cannot
+    /// read the shortened segment. Nothing is therefore acknowledged, committed or applied in that time.
+    private CompletableFuture<AppendEntriesReplyProto> truncateAndAppend(
+            AppendEntriesRequestProto request, Division division) throws IOException {
+        isTruncating = true;
+        try {
+            Polling.every(POLL_PAUSE)
+                    .atMost(WRITE_MAX)
+                    .until(() -> division.getInfo().getLastAppliedIndex()
+                            >= division.getRaftLog().getLastCommittedIndex());
+            CompletableFuture<AppendEntriesReplyProto> reply = append(withoutCommit(request), division);
+            // The truncation has made Ratis forget the member lists in the request, too.
+            var _ = append(withoutCommit(request), division);
+            // A log that closes never completes its queued writes.
+            Polling.every(POLL_PAUSE)
+                    .until(() -> reply.isDone() || !division.getInfo().isAlive());
+            return reply;
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the node is stopping");
+        } finally {
+            isTruncating = false;
+        }
+    }
+
+    private static AppendEntriesRequestProto withoutCommit(AppendEntriesRequestProto request) {
+        return request.toBuilder().setLeaderCommit(-1).build();
+    }
+
+    private static boolean replacesEntries(AppendEntriesRequestProto request, RaftLog log) {
+        long nextIndex = log.getNextIndex();
+        return request.getEntriesList().stream()
+                .takeWhile(entry -> entry.getIndex() < nextIndex)
+                .anyMatch(entry -> !log.contains(TermIndex.valueOf(entry)));
     }
 
     /// Answers an append request whose entries are all in the log already. The request is passed to Ratis as a
@@ -228,9 +274,7 @@ final class StoredEntries {
         }
     }
 
-    /// Returns whether this node lags so far behind that the acknowledgement should be delayed. This is the case
-    /// if the entries of the request are already committed, and this node has not applied all earlier entries
-    /// yet.
+    /// Returns whether the request's entries are committed, but this node has not applied all earlier entries.
     private boolean isFarAhead(AppendEntriesRequestProto request) {
         return request.getLeaderCommit()
                         >= request.getEntries(request.getEntriesCount() - 1).getIndex()

@@ -1,9 +1,11 @@
 package dev.lockstep.cluster.consensus.transport;
 
+import dev.lockstep.base.failure.Causes;
+import dev.lockstep.base.failure.ErrorCode;
+import dev.lockstep.base.failure.OlderTexts;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.cluster.consensus.NodeKey;
-import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.consensus.PeerCalls.Caller;
 import dev.lockstep.cluster.consensus.PeerCalls.Refused;
 import dev.lockstep.cluster.consensus.PeerCalls.Target;
@@ -54,8 +56,7 @@ public final class Gate implements ServerInterceptor {
     /// How long this node remembers that a caller's Lockstep version is incompatible. A running member always
     /// calls again within this time, even after its last call was refused.
     private static final long MISFIT_NANOS = Duration.ofSeconds(30).toNanos();
-    /// Delays the warning about an unknown key, because a new member may call before this node has learned that
-    /// the caller has joined.
+    /// Delays the warning about an unknown key, because a new member may call before this node knows of its join.
     private static final Executor NEWCOMERS = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
     private static final Logger log = LoggerFactory.getLogger(Gate.class);
 
@@ -67,7 +68,6 @@ public final class Gate implements ServerInterceptor {
     private final Map<String, IncompatiblePeer> misfits = new ConcurrentHashMap<>();
     private volatile @Nullable Predicate<StoreId> members;
 
-    /// A caller whose version is incompatible with this node's version.
     private record IncompatiblePeer(String why, long atNanos) {
         private boolean isCurrent() {
             return System.nanoTime() - atNanos < MISFIT_NANOS;
@@ -85,7 +85,6 @@ public final class Gate implements ServerInterceptor {
         members = allowed;
     }
 
-    /// Returns a human-readable message for each member that has called this node with an incompatible version.
     List<String> misfits() {
         return misfits.values().stream()
                 .filter(IncompatiblePeer::isCurrent)
@@ -94,8 +93,7 @@ public final class Gate implements ServerInterceptor {
                 .toList();
     }
 
-    /// @return the reason why the caller's version is incompatible with this node's version, or empty if it is
-    ///     compatible
+    /// See [PeerBuild#misfit].
     private Optional<String> misfit(Metadata headers) {
         PeerBuild other = PeerBuild.of(headers);
         if (other == null) {
@@ -132,7 +130,7 @@ public final class Gate implements ServerInterceptor {
             throw new IOException(self.node() + " is starting");
         }
         if (!isMember(caller)) {
-            throw new Refused(stranger(caller));
+            throw stranger(caller);
         }
     }
 
@@ -152,21 +150,18 @@ public final class Gate implements ServerInterceptor {
         Caller caller = caller(call);
         String meantFor = headers.get(MEANT_FOR);
         if (meantFor != null && !meantFor.equals(self.store().value())) {
-            return refuse(
-                    call,
-                    caller,
-                    "this address belongs to " + self.node() + ", but the call is meant for the node with id "
-                            + meantFor);
+            String why = "this address belongs to " + self.node() + ", but the call is meant for the node with id ";
+            return refuse(call, caller, new Refused(why + meantFor));
         }
         Optional<String> misfit = misfit(headers);
         if (misfit.isPresent()) {
-            return refuse(call, caller, misfit.get());
+            return refuse(call, caller, new Refused(misfit.get()));
         }
         if (service.equals(PeerPort.SERVICE)) {
             return Contexts.interceptCall(Context.current().withValue(CALLER, caller), call, headers, next);
         }
         if (!service.equals(RaftServerProtocolServiceGrpc.SERVICE_NAME)) {
-            return refuse(call, caller, "this node does not accept calls for " + service);
+            return refuse(call, caller, new Refused("this node does not accept calls for " + service));
         }
         return new RaftMessages<>(next.startCall(call, headers), call, caller);
     }
@@ -188,35 +183,45 @@ public final class Gate implements ServerInterceptor {
         }
     }
 
-    private <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Caller caller, String why) {
-        call.close(Status.PERMISSION_DENIED.withDescription(refused(caller, why)), new Metadata());
+    private <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Caller caller, Refused why) {
+        call.close(Status.PERMISSION_DENIED.withDescription(refused(caller, why).getMessage()), ErrorTrailer.of(why));
         return new ServerCall.Listener<>() {};
     }
 
-    String refused(Caller caller, String why) {
+    Refused refused(Caller caller, Refused refusal) {
+        String why = Causes.message(refusal);
         String who = caller.host()
                 + caller.store().map(store -> " with key " + store).orElse("");
-        if (!why.endsWith(PeerCalls.NO_MEMBER)) {
-            return refused(who, why);
-        }
-        if (claimWarning(who, why)) {
+        if (refusal.code() != ErrorCode.NOT_A_MEMBER) {
+            refused(who, why);
+        } else if (claimWarning(who, why)) {
             NEWCOMERS.execute(() -> {
                 if (!isMember(caller)) {
                     warn(who, why);
                 }
             });
         }
+        return refusal;
+    }
+
+    /// Reports that another node has answered a call. There is no warning if the call was meant for a key that
+    /// has left the cluster, because a node keeps its address when it renews its key.
+    ///
+    /// @return the reason why the call fails
+    String wrongNode(StoreId found, String meant) {
+        String why = "the wrong node answers at the address of the node with key " + meant;
+        Predicate<StoreId> known = members;
+        if (known == null || !meant.matches("[0-9a-f]{32}") || known.test(new StoreId(meant))) {
+            refused("node with key " + found, why);
+        }
         return why;
     }
 
     /// Logs a warning, at most once a minute for the same peer and reason.
-    ///
-    /// @return `why`, so that the caller can send the reason to the refused peer
-    String refused(String who, String why) {
+    private void refused(String who, String why) {
         if (claimWarning(who, why)) {
             warn(who, why);
         }
-        return why;
     }
 
     private boolean claimWarning(String who, String why) {
@@ -229,22 +234,22 @@ public final class Gate implements ServerInterceptor {
         log.atWarn().addKeyValue("peer", who).addKeyValue("reason", why).log("a peer was refused");
     }
 
-    private static String stranger(Caller caller) {
+    private static Refused stranger(Caller caller) {
         return caller.store()
-                .map(store -> "the key " + store + " " + PeerCalls.NO_MEMBER)
-                .orElse("the caller did not present a key");
+                .map(store -> new Refused(ErrorCode.NOT_A_MEMBER, "the key " + store + " " + OlderTexts.NOT_A_MEMBER))
+                .orElseGet(() -> new Refused("the caller did not present a key"));
     }
 
     /// @return the reason why a Raft message is refused, or null if it is accepted
-    private @Nullable String whyNot(Caller caller, RaftRpcRequestProto request) {
+    private @Nullable Refused whyNot(Caller caller, RaftRpcRequestProto request) {
         String sender = request.getRequestorId().toStringUtf8();
         String receiver = request.getReplyId().toStringUtf8();
         if (!receiver.equals(RaftMembers.peerId(self).toString())) {
-            return "this address belongs to " + self.node() + ", but the message is for " + receiver;
+            return new Refused("this address belongs to " + self.node() + ", but the message is for " + receiver);
         }
         IncompatiblePeer misfit = misfits.get(sender.split("@", 2)[0]);
         if (misfit != null && misfit.isCurrent()) {
-            return misfit.why();
+            return new Refused(misfit.why());
         }
         if (!hasKeys) {
             return null;
@@ -254,11 +259,12 @@ public final class Gate implements ServerInterceptor {
         }
         boolean isHonest =
                 caller.store().filter(store -> sender.endsWith("@" + store)).isPresent();
-        return isHonest ? null : "the caller claims to be " + sender + ", but that node has a different key";
+        return isHonest
+                ? null
+                : new Refused("the caller claims to be " + sender + ", but that node has a different key");
     }
 
-    /// Checks each Raft message individually, because the sender may be removed from the cluster while its gRPC
-    /// stream stays open.
+    /// Checks each Raft message, because the sender may be removed from the cluster while its stream stays open.
     private final class RaftMessages<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ServerCall<Q, ?> call;
         private final Caller caller;
@@ -272,10 +278,10 @@ public final class Gate implements ServerInterceptor {
 
         @Override
         public void onMessage(Q message) {
-            String why = isRefused ? null : whyNot(caller, head(message));
+            Refused why = isRefused ? null : whyNot(caller, head(message));
             if (why != null) {
                 isRefused = true;
-                call.close(Status.PERMISSION_DENIED.withDescription(refused(caller, why)), new Metadata());
+                var _ = refuse(call, caller, why);
             }
             if (!isRefused) {
                 super.onMessage(message);

@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.consensus.transport;
 
+import dev.lockstep.base.failure.Causes;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.cluster.consensus.PeerCalls;
@@ -81,8 +82,7 @@ final class PeerChannel {
         return exchange.answer;
     }
 
-    /// Makes the next call open a new connection. Does nothing if the connection `used` has already been
-    /// replaced.
+    /// Makes the next call open a new connection, unless the connection `used` has already been replaced.
     private synchronized void renew(Connection used) {
         if (used.equals(connection)) {
             channel.enterIdle();
@@ -196,7 +196,7 @@ final class PeerChannel {
             answer.completeExceptionally(
                     status.getCode() == Status.Code.UNIMPLEMENTED
                             ? new UnknownMethod(message)
-                            : new IOException(message, failure));
+                            : ErrorTrailer.read(Status.trailersFromThrowable(failure), message));
         }
 
         @Override

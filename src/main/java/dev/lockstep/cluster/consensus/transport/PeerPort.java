@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.consensus.transport;
 
+import dev.lockstep.base.failure.Causes;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Member;
@@ -58,8 +59,7 @@ public final class PeerPort implements PeerCalls {
     /// The name prefix of the calls that nodes may make before they are members.
     public static final String OPEN = "join.";
     private static final MethodDescriptor<Frame, Frame> CALL = method("Call");
-    /// Like [#CALL], but the request and the answer are encoded with [Compression]. Older versions lack this
-    /// method.
+    /// Like [#CALL], but both directions are encoded with [Compression]. Older versions lack this method.
     private static final MethodDescriptor<Frame, Frame> COMPRESSED_CALL = method("CompressedCall");
 
     /// The gRPC logger. Its level is raised, so that gRPC does not print a startup message to standard error. The
@@ -194,8 +194,7 @@ public final class PeerPort implements PeerCalls {
         }
     }
 
-    /// Adds the calls and streams of this port to a gRPC server, and puts the [Gate] in front of all services of
-    /// that server.
+    /// Adds the calls and streams of this port to a gRPC server, and puts the [Gate] in front of all its services.
     public NettyServerBuilder serveOn(NettyServerBuilder builder) {
         return streams.shareOn(builder)
                 .callExecutor(new HandedOn())
@@ -231,16 +230,22 @@ public final class PeerPort implements PeerCalls {
                 Bytes answer = service(method).serve(caller, method, Messages.copy(call.getRequest()));
                 observer.onNext(isCompressed ? compressed(answer) : Frame.of(answer));
                 observer.onCompleted();
+            } catch (Refused refused) {
+                fail(observer, gate.refused(caller, refused));
             } catch (IOException | RuntimeException | Error failed) {
-                String reason = String.valueOf(failed.getMessage());
-                fail(observer, failed instanceof Refused ? gate.refused(caller, reason) : reason);
+                fail(observer, failed);
+            } catch (InterruptedException stopping) {
+                Thread.currentThread().interrupt();
+                fail(observer, new IOException("the node is stopping", stopping));
             }
         });
     }
 
-    private static void fail(StreamObserver<Frame> observer, String reason) {
+    private static void fail(StreamObserver<Frame> observer, Throwable failure) {
         try {
-            observer.onError(Status.UNAVAILABLE.withDescription(reason).asRuntimeException());
+            observer.onError(Status.UNAVAILABLE
+                    .withDescription(Causes.message(failure))
+                    .asRuntimeException(ErrorTrailer.of(failure)));
         } catch (RejectedExecutionException closed) {
             // The port was closed during the call, and the caller has lost its connection.
         }
@@ -330,8 +335,7 @@ public final class PeerPort implements PeerCalls {
         return channel(peer).call(peer.address(), CALL, frame(method, request), deadline, isDirect);
     }
 
-    /// Completes `to` with the result of `from`. Unlike `thenApply`, this method does not wrap the exception of a
-    /// failed future.
+    /// Completes `to` with the result of `from`. Unlike `thenApply`, it does not wrap an exception.
     private static void relay(CompletableFuture<Bytes> from, CompletableFuture<Bytes> to) {
         var _ = from.whenComplete((value, failure) -> {
             boolean _ = failure == null ? to.complete(value) : to.completeExceptionally(failure);

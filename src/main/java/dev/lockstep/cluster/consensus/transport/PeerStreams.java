@@ -34,8 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class PeerStreams implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
-    /// The maximum number of incoming streams. Further connections are closed immediately, and those peers fall
-    /// back to gRPC calls.
+    /// The maximum number of incoming streams. Further ones are closed, and those peers fall back to gRPC calls.
     private static final int ACCEPTED_MAX = 64;
     private static final Logger log = LoggerFactory.getLogger(PeerStreams.class);
 
@@ -49,8 +48,7 @@ public final class PeerStreams implements AutoCloseable {
     private final Set<Stream> accepted = ConcurrentHashMap.newKeySet();
     private volatile Service service = Stream::close;
 
-    /// Serves a stream that another member has opened. The service runs on its own thread, and may block. The
-    /// stream is closed afterwards.
+    /// Serves a stream from another member on its own thread, and may block. The stream is closed afterwards.
     @FunctionalInterface
     public interface Service {
         /// @throws IOException if the peer closes the stream or it breaks
@@ -76,8 +74,7 @@ public final class PeerStreams implements AutoCloseable {
                 .workerEventLoopGroup(calls);
     }
 
-    /// Sets the service for incoming streams. Until this method is called, incoming streams are closed
-    /// immediately.
+    /// Sets the service for incoming streams, which are closed immediately until then.
     public void serve(Service theService) {
         service = theService;
     }
@@ -115,7 +112,7 @@ public final class PeerStreams implements AutoCloseable {
             try {
                 gate.requireAllowed(caller, "a stream");
             } catch (Refused stranger) {
-                throw new IOException(gate.refused(caller, String.valueOf(stranger.getMessage())), stranger);
+                throw gate.refused(caller, stranger);
             }
         });
     }

@@ -116,9 +116,7 @@ public final class PeerTls {
             StoreId found = NodeKey.storeOf(chain[0].getPublicKey());
             boolean isAnybodyAsked = Target.ANYBODY.value().equals(engine.getPeerHost());
             if (!isAnybodyAsked && !found.value().equals(engine.getPeerHost())) {
-                throw new CertificateException(gate.refused(
-                        "node with key " + found,
-                        "the wrong node answers at the address of the node with key " + engine.getPeerHost()));
+                throw new CertificateException(gate.wrongNode(found, engine.getPeerHost()));
             }
         }
 

@@ -9,6 +9,8 @@ import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
@@ -42,11 +44,22 @@ public final class RaftMembers {
         return new NodeId(id.substring(0, id.indexOf(BETWEEN)));
     }
 
-    /// Returns whether the peer is a voter or a learner, assuming that any membership change in progress
-    /// completes.
+    /// Returns whether the peer is a voter or a learner once any membership change in progress has completed.
     public static boolean isIn(RaftPeerId peer, RaftConfiguration members) {
+        return is(RaftPeerRole.FOLLOWER, peer, members) || is(RaftPeerRole.LISTENER, peer, members);
+    }
+
+    /// Returns all voters and learners, including those that are being added or removed.
+    public static Set<RaftPeerId> all(RaftConfiguration members) {
         return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-                .flatMap(role -> members.getCurrentPeers(role).stream())
+                .flatMap(role -> members.getAllPeers(role).stream())
+                .map(RaftPeer::getId)
+                .collect(Collectors.toSet());
+    }
+
+    /// Returns whether the peer has the role, assuming that any membership change in progress completes.
+    public static boolean is(RaftPeerRole role, RaftPeerId peer, RaftConfiguration members) {
+        return members.getCurrentPeers(role).stream()
                 .anyMatch(member -> member.getId().equals(peer));
     }
 
@@ -57,8 +70,7 @@ public final class RaftMembers {
                 .build();
     }
 
-    /// Returns the member as a non-voting Ratis peer. A joining node uses this peer for itself until it has
-    /// received a member list.
+    /// Returns the member as a non-voting Ratis peer, which a joining node is until it receives a member list.
     public static RaftPeer learner(Member member) {
         return RaftPeer.newBuilder(peer(member))
                 .setStartupRole(RaftPeerRole.LISTENER)

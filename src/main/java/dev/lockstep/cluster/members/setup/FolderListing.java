@@ -1,32 +1,22 @@
 package dev.lockstep.cluster.members.setup;
 
 import com.google.protobuf.ByteString;
-import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.members.FolderMarker;
+import dev.lockstep.disk.content.read.FileDigests;
 import dev.lockstep.disk.folder.FileHandle;
-import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.DirectoryItem;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /// Lists the files, directories and symlinks in a folder, without writing anything to disk.
-final class FolderListing {
-    private static final int BUFFER_BYTES = 1 << 20;
-
-    private final FolderRoot folder;
-    private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
-
-    FolderListing(FolderRoot folder) {
-        this.folder = folder;
-    }
+record FolderListing(FolderRoot folder) {
 
     @FunctionalInterface
     interface Taker {
@@ -57,14 +47,16 @@ final class FolderListing {
         }
     }
 
-    private Wire.@org.jspecify.annotations.Nullable Content content(RelativePath path, Stamp stamp)
-            throws FolderException {
+    private Wire.@Nullable Content content(RelativePath path, Stamp stamp) throws IOException {
         return switch (stamp.kind()) {
             case FILE -> {
-                ByteString digest = Messages.share(digest(path).bytes());
-                yield Wire.Content.newBuilder()
-                        .setFile(Wire.File.newBuilder().setDigest(digest).setSizeBytes(stamp.sizeBytes()))
-                        .build();
+                try (FileHandle file = folder.openRead(path)) {
+                    ByteString digest = Messages.share(
+                            FileDigests.of(file, stamp.sizeBytes()).bytes());
+                    yield Wire.Content.newBuilder()
+                            .setFile(Wire.File.newBuilder().setDigest(digest).setSizeBytes(stamp.sizeBytes()))
+                            .build();
+                }
             }
             case DIRECTORY ->
                 Wire.Content.newBuilder().setDirectory(ByteString.EMPTY).build();
@@ -74,17 +66,5 @@ final class FolderListing {
                         .build();
             case SPECIAL -> null;
         };
-    }
-
-    private Digest digest(RelativePath path) throws FolderException {
-        MessageDigest digester = Digest.digester();
-        try (FileHandle file = folder.openRead(path)) {
-            long offset = 0;
-            for (int read = file.read(buffer.clear(), offset); read >= 0; read = file.read(buffer.clear(), offset)) {
-                digester.update(buffer.flip());
-                offset += read;
-            }
-        }
-        return Digest.finish(digester);
     }
 }

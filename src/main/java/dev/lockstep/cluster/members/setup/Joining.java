@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.members.setup;
 
+import dev.lockstep.base.failure.Causes;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Member;
@@ -41,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
 import java.util.function.LongConsumer;
 
 /// Makes a node on this machine a member of a cluster, either by founding a new cluster or by joining the cluster
@@ -95,8 +95,7 @@ public final class Joining implements AutoCloseable {
             this.key = KeyFile.readOrMake(files, home.state());
             Optional<FolderMarker> marker = FolderMarker.read(home.folder());
             this.markedFor = marker.map(FolderMarker::cluster);
-            // The folder's marker names a state directory. If that directory was removed, the marker is
-            // ignored, so that the folder can be used to join again.
+            // A marker whose state directory was removed is ignored, so that the folder can be used to join again.
             boolean isOwned = marker.isPresent() && marker.get().hasState();
             this.own = new LocalStore(home, files, marker.filter(_ -> isOwned));
             requireBlank();
@@ -190,8 +189,7 @@ public final class Joining implements AutoCloseable {
             try {
                 return Futures.await(port.call(member, method, request, CALL_TIMEOUT), CALL_TIMEOUT.plusSeconds(1));
             } catch (IOException failed) {
-                if (failed.getCause() instanceof ExecutionException refused
-                        && refused.getCause() instanceof PeerCalls.Ended) {
+                if (Causes.find(failed, PeerCalls.Ended.class).isPresent()) {
                     throw new IOException(
                             "no node listens at " + member.address()
                                     + ": check that the address is correct and that the inviting node is running",
@@ -323,8 +321,7 @@ public final class Joining implements AutoCloseable {
         return key.store();
     }
 
-    /// Removes the files and directories that this object created. This method is called if the process exits
-    /// before joining is complete.
+    /// Removes what this object has created. It is called if the process exits before joining is complete.
     public void undo() {
         try {
             close();

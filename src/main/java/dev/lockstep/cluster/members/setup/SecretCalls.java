@@ -79,14 +79,7 @@ record SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
                 return Bytes.utf8(self.value());
             }
             StoreId other = caller.store().orElseThrow(() -> new PeerCalls.Refused("the caller did not present a key"));
-            try {
-                return secret.prove(answers.answer(other, method, secret.check(request, other, self)), self, other);
-            } catch (IllegalArgumentException malformed) {
-                throw new IOException(malformed.getMessage(), malformed);
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                throw new IOException("the node is stopping", interrupted);
-            }
+            return secret.prove(answers.answer(other, method, secret.check(request, other, self)), self, other);
         };
     }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.members.setup;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.cluster.members.OwnAddress;
 import dev.lockstep.disk.state.InvalidConfiguration;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,8 +110,7 @@ public record Seeds(List<Address> listed) {
         if (seed.port() == own.port() && found.stream().anyMatch(one -> isOwnName(seed, one))) {
             return Stream.of(own);
         }
-        // A machine that has both an IPv4 and an IPv6 address listens on only one of them. Use the same
-        // address family as this node.
+        // A machine with an IPv4 and an IPv6 address listens on only one, so this node's address family is used.
         List<Address> alike = found.stream()
                 .filter(one -> (one instanceof Inet6Address) == own.host().contains(":"))
                 .map(InetAddress::getHostAddress)
@@ -121,18 +120,13 @@ public record Seeds(List<Address> listed) {
         return alike.isEmpty() ? Stream.of(seed) : alike.stream();
     }
 
-    /// Returns whether `seed` is this machine's own host name. On Debian, `/etc/hosts` maps that name to a
-    /// loopback address.
+    /// On Debian, `/etc/hosts` maps the machine's own host name to a loopback address.
     private static boolean isOwnName(Address seed, InetAddress found) {
         return found.isLoopbackAddress() && !seed.host().equals("localhost") && !OwnAddress.isLiteral(seed.host());
     }
 
     private static List<InetAddress> lookUp(Address seed) {
-        try {
-            return List.of(InetAddress.getAllByName(seed.host()));
-        } catch (UnknownHostException unknown) {
-            return List.of();
-        }
+        return Io.orElse(() -> List.of(InetAddress.getAllByName(seed.host())), List.of());
     }
 
     @Override

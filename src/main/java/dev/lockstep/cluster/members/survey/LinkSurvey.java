@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.members.survey;
 
+import dev.lockstep.base.failure.CodedException;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
@@ -75,8 +76,7 @@ public final class LinkSurvey {
         this.wanted = new PreferredLeader(new DurableFiles(), state);
     }
 
-    /// Starts the measurements that are due, and periodically checks the choice of the leader. Does not wait for
-    /// any peer.
+    /// Starts the measurements that are due, and checks the choice of the leader, without waiting for a peer.
     public Optional<Duration> round() {
         List<Member> others = others();
         visits.keySet().retainAll(others.stream().map(Member::store).toList());
@@ -110,10 +110,7 @@ public final class LinkSurvey {
         return members.all().stream().filter(one -> !one.node().equals(self)).toList();
     }
 
-    /// Measures the round-trip time to a member and exchanges the periodic status message (the *greeting*) with
-    /// that member.
-    ///
-    /// @return whether the member answered
+    /// Measures the round-trip time, exchanges the greeting, and returns whether the member answered.
     private boolean visit(Member member) {
         try {
             RoundTrips.measure(member.address(), links.to(member.node()));
@@ -148,8 +145,7 @@ public final class LinkSurvey {
         try {
             wanted.take(greeting.getWish());
         } catch (IOException full) {
-            // The failure is harmless. The peers report the administrator's chosen leader in every periodic
-            // call, so storing it is soon retried.
+            // The peers report the chosen leader in every greeting, so storing it is soon retried.
             log.atDebug()
                     .addKeyValue("cause", full.toString())
                     .log("could not save which node is pinned as the leader");
@@ -234,6 +230,6 @@ public final class LinkSurvey {
         if (method.equals(LinkMeasurement.PROBE)) {
             return LinkMeasurement.answer(request);
         }
-        throw new IOException("no such call: " + method);
+        throw CodedException.unknownCall(method);
     }
 }

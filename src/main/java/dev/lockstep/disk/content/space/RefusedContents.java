@@ -1,5 +1,7 @@
 package dev.lockstep.disk.content.space;
 
+import dev.lockstep.base.failure.ErrorCode;
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.disk.folder.FolderException;
@@ -24,12 +26,7 @@ public final class RefusedContents {
     private final InstantSource clock;
     private final SequencedMap<Digest, Refusal> refusals = new LinkedHashMap<>();
 
-    private record Refusal(String reason, Instant at, Duration pause) {}
-
-    @FunctionalInterface
-    public interface Writing<T> {
-        T run() throws IOException;
-    }
+    private record Refusal(ErrorCode code, String reason, Instant at, Duration pause) {}
 
     public RefusedContents(InstantSource clock) {
         this.clock = clock;
@@ -43,7 +40,7 @@ public final class RefusedContents {
         Refusal last = refusals.get(content);
         Duration since = last == null ? null : Duration.between(last.at(), clock.instant());
         if (last != null && since != null && !since.isNegative() && since.compareTo(last.pause()) < 0) {
-            throw new WriteRefused(last.reason());
+            throw new WriteRefused(last.code(), last.reason());
         }
     }
 
@@ -51,9 +48,9 @@ public final class RefusedContents {
     /// next retry.
     ///
     /// @param content the content that is written, or null if its digest is not known yet
-    public <T> T write(Content.@Nullable File content, Writing<T> writing) throws IOException {
+    public <T> T write(Content.@Nullable File content, Io.Supplier<T> writing) throws IOException {
         try {
-            return writing.run();
+            return writing.get();
         } catch (FolderException error) {
             // Another thread has moved the file away. That is not a disk failure, so no backoff is needed.
             if (error.errno() == Errno.NOT_FOUND) {
@@ -61,16 +58,17 @@ public final class RefusedContents {
             }
             WriteRefused refused = WriteRefused.by(error);
             if (content != null) {
-                note(content.digest(), String.valueOf(refused.getMessage()));
+                note(content.digest(), refused);
             }
             throw refused;
         }
     }
 
-    private synchronized void note(Digest content, String reason) {
+    private synchronized void note(Digest content, WriteRefused refused) {
         Refusal last = refusals.remove(content);
         Duration pause = last == null ? FIRST_PAUSE : last.pause().multipliedBy(GROWTH);
-        refusals.put(content, new Refusal(reason, clock.instant(), pause.compareTo(PAUSE_MAX) < 0 ? pause : PAUSE_MAX));
+        Duration capped = pause.compareTo(PAUSE_MAX) < 0 ? pause : PAUSE_MAX;
+        refusals.put(content, new Refusal(refused.code(), refused.detail(), clock.instant(), capped));
         if (refusals.size() > CONTENTS_MAX) {
             refusals.pollFirstEntry();
         }

@@ -28,7 +28,28 @@ public final class Responses {
     private Responses() {}
 
     /// The body of every error response.
-    public record Failure(String error) {}
+    ///
+    /// @param code the stable name of the error; empty if an older node has responded
+    public record Failure(String error, String code) {
+        /// Describes an error that has no more specific code than that of its HTTP status.
+        public static Failure of(int status, String reason) {
+            String code = switch (status) {
+                case 401 -> "unauthenticated";
+                case 403 -> "forbidden";
+                case 404 -> "not-found";
+                case 405 -> "method-not-allowed";
+                case 409 -> "refused";
+                case 410 -> "gone";
+                case 412 -> "precondition-failed";
+                case 413, 414, 431 -> "too-large";
+                case 503 -> "unavailable";
+                case 504 -> "timeout";
+                case 507 -> "no-space";
+                default -> status < 500 ? "bad-request" : "internal";
+            };
+            return new Failure(reason, code);
+        }
+    }
 
     /// Reports that an action was performed.
     ///
@@ -186,7 +207,8 @@ public final class Responses {
             @Nullable String owner,
             @Nullable String group,
             @Nullable Long id,
-            @Nullable String changed) {
+            @Nullable String changed,
+            boolean rewind) {
         public static final String ERASED = "erased";
 
         /// Converts an erasure of old file versions into a change for the journal. The change refers to the
@@ -211,13 +233,14 @@ public final class Responses {
                     null,
                     null,
                     null,
-                    null);
+                    null,
+                    false);
         }
 
         public ChangeLine ofJournal() {
             return new ChangeLine(
                     index, what, path, from, type, size, digest, mode, revision, node, who, time, null, target,
-                    modified, owner, group, id, changed);
+                    modified, owner, group, id, changed, rewind);
         }
     }
 

@@ -1,7 +1,9 @@
 package dev.lockstep.interfaces.api.request;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.interfaces.api.json.RecordJson;
 import dev.lockstep.interfaces.api.json.Responses;
 import jakarta.servlet.http.HttpServletRequest;
@@ -88,8 +90,6 @@ public record ApiCall(
         return Optional.ofNullable(request.getParameter("revision")).map(Revision::parse);
     }
 
-    /// Returns the request body as a record.
-    ///
     /// @param type one of the records in `RequestBodies`
     public <T extends Record> T body(Class<T> type) {
         return RecordJson.read(body, type);
@@ -137,8 +137,17 @@ public record ApiCall(
         error(response, status, reason);
     }
 
+    public void error(int status, ErrorCode code, String reason) throws IOException {
+        load.endTurn();
+        send(response, status, JsonMapper.shared().writeValueAsBytes(new Responses.Failure(reason, code.text())));
+    }
+
+    public void noQuorum(String reason) throws IOException {
+        error(HttpServletResponse.SC_SERVICE_UNAVAILABLE, ErrorCode.NO_QUORUM, reason);
+    }
+
     public static void error(HttpServletResponse response, int status, String reason) throws IOException {
-        send(response, status, JsonMapper.shared().writeValueAsBytes(new Responses.Failure(reason)));
+        send(response, status, JsonMapper.shared().writeValueAsBytes(Responses.Failure.of(status, reason)));
     }
 
     private static void send(HttpServletResponse response, int status, byte[] json) throws IOException {
@@ -165,25 +174,13 @@ public record ApiCall(
         return !isHead();
     }
 
-    /// An API action that may return text for the user, such as a command to run on another server.
-    @FunctionalInterface
-    public interface Instructing {
-        Optional<String> run() throws IOException, InterruptedException;
-    }
-
     @FunctionalInterface
     public interface Action {
         void run() throws IOException, InterruptedException;
     }
 
-    /// An action that returns the body of the response.
-    @FunctionalInterface
-    public interface Report {
-        Record run() throws IOException, InterruptedException;
-    }
-
     /// Runs the action and sends its result as JSON. If the action fails, responds with 409 and the reason.
-    public void report(Report action) throws IOException, InterruptedException {
+    public void report(Polling.Attempt<Record, IOException> action) throws IOException, InterruptedException {
         Record answer;
         try {
             answer = action.run();
@@ -194,12 +191,12 @@ public record ApiCall(
         json(answer);
     }
 
-    public void act(Instructing action) throws IOException, InterruptedException {
+    /// Runs an action that may return text for the user, such as a command to run on another server.
+    public void act(Polling.Attempt<Optional<String>, IOException> action) throws IOException, InterruptedException {
         report(() -> new Responses.Done(true, null, null, action.run().orElse(null), null));
     }
 
-    /// Runs an action that has no result, and responds that it is done. If the action fails, responds with 409
-    /// and the reason.
+    /// Like [#report], for an action that has no result.
     public void perform(Action action) throws IOException, InterruptedException {
         act(() -> {
             action.run();

@@ -32,20 +32,14 @@ import org.jspecify.annotations.Nullable;
 ///    members of the group `lockstep` may do everything. All other users are guests: [Clearance] limits them to
 ///    the files that the file permissions allow, and [Fields] filters their responses. A request that is
 ///    forwarded by a proxy running as root needs a credential.
-public final class Authorizer {
+public record Authorizer(Node node, Access access, Callers callers) {
     public static final String SIGN_IN = "/login";
 
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
     private static final Pattern AUTHORITY = Pattern.compile("(\\[[^]]*]|[^:]*)(?::\\d{1,5})?");
     private static final String BEARER = "Bearer ";
 
-    /// Headers that proxies add to the requests that they forward.
     private static final List<String> PROXIES = List.of("Forwarded", "Via", "X-Forwarded-For");
-
-    private final Node node;
-    private final Access access;
-    private final ClusterAccess clusterAccess;
-    private final Callers callers;
 
     public sealed interface Decision {}
 
@@ -59,13 +53,6 @@ public final class Authorizer {
     ///
     /// @param status the HTTP status of the response
     public record Refusal(int status, String reason) implements Decision {}
-
-    public Authorizer(Node node, Access access, Callers callers) {
-        this.node = node;
-        this.access = access;
-        this.clusterAccess = new ClusterAccess(node);
-        this.callers = callers;
-    }
 
     public Decision decide(HttpServletRequest request, Route route) throws IOException, InterruptedException {
         String host = request.getHeader("Host");
@@ -163,7 +150,7 @@ public final class Authorizer {
         if (secret.isEmpty()) {
             return unauthorized();
         }
-        return switch (clusterAccess.check(Access.digest(secret.get()))) {
+        return switch (new ClusterAccess(node).check(Access.digest(secret.get()))) {
             case ClusterAccess.Authentication.Accepted(ClusterCredential credential) ->
                 byClusterCredential(request, route, credential);
             case ClusterAccess.Authentication.Unknown() -> unauthorized();
@@ -229,8 +216,7 @@ public final class Authorizer {
                 .flatMap(cookie -> access.ofSession(cookie.getValue()));
     }
 
-    /// Sets status 401 with a `Bearer` challenge (RFC 6750, section 3). This scheme does not make browsers prompt
-    /// for a password.
+    /// Sets status 401 with a `Bearer` challenge (RFC 6750, section 3), for which browsers show no prompt.
     public static void challenge(HttpServletRequest request, HttpServletResponse response) {
         response.setStatus(HttpServletResponse.SC_UNAUTHORIZED);
         boolean isRefused = request.getHeader("Authorization") != null;

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.api.request;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
@@ -78,8 +79,7 @@ public final class Clearance {
 
     // --- the path of the request ---
 
-    /// Checks whether a guest (an unprivileged local user) may perform an operation on a path. On success,
-    /// remembers the revisions of the checked entries for [#isAsChecked].
+    /// On success, remembers the revisions of the checked entries for [#isAsChecked].
     ///
     /// @return a one-line reason for the refusal, or empty if the operation is allowed
     Optional<String> refusal(Wish wish, RelativePath path, Optional<Revision> revision)
@@ -118,7 +118,6 @@ public final class Clearance {
             }
 
             // The permission check becomes stale if this or another request creates the parent directories.
-            // In that case, repeat the check so that the write can be retried.
             @Override
             public boolean renew() throws IOException, InterruptedException {
                 Permit old = permit;
@@ -192,8 +191,7 @@ public final class Clearance {
         return may(Wish.READ, path);
     }
 
-    /// Returns whether the sender may read the content of `file`. For a guest (an unprivileged local user), the
-    /// result is false unless `file` is the current revision at `path`.
+    /// For a guest, the result is false unless `file` is the current revision at `path`.
     public boolean mayRead(RelativePath path, Entry file) {
         return !isGuest
                 || (mayRead(path)
@@ -232,11 +230,9 @@ public final class Clearance {
     }
 
     private boolean may(Wish wish, RelativePath path) {
-        try {
-            return !isGuest
-                    || access.refusal(user, wish, path, Optional.empty()).isEmpty();
-        } catch (IOException unknown) {
-            return false;
-        }
+        return Io.orElse(
+                () -> !isGuest
+                        || access.refusal(user, wish, path, Optional.empty()).isEmpty(),
+                false);
     }
 }

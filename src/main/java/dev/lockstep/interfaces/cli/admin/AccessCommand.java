@@ -5,6 +5,7 @@ import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.JsonCommand;
 import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.client.ResolvedArguments;
@@ -19,12 +20,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -32,16 +31,12 @@ import picocli.CommandLine.Parameters;
         name = "access",
         description = "List or change the credentials that programs on other machines use to access this node's API.",
         subcommands = {AccessCommand.Add.class, AccessCommand.Remove.class})
-public final class AccessCommand extends ApiCommand {
+public final class AccessCommand extends JsonCommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-    @Option(names = "--json", description = "Print the API's JSON.")
-    private boolean isJson;
 
     @Override
     protected int execute() throws IOException, InterruptedException {
-        ApiClient client = api.connect();
-        ApiClient.Answer response = client.get("/v1/access");
+        ApiClient.Answer response = api.connect().get("/v1/access");
         List<Responses.Granted> all = response.as(Responses.Credentials.class).access();
         if (isJson) {
             System.out.println(response.text());
@@ -103,7 +98,6 @@ public final class AccessCommand extends ApiCommand {
             }
         }
 
-        /// Adds the credential to the cluster of each node, and returns its secret.
         private String addEverywhere(List<ApiClient> nodes) throws IOException {
             String secret = "";
             for (ApiClient node : nodes) {
@@ -119,7 +113,7 @@ public final class AccessCommand extends ApiCommand {
                 Responses.SharedSecret added = answer.as(Responses.SharedSecret.class);
                 secret = added.secret();
                 if (directory != null) {
-                    System.err.println("lockstep: " + howToMirror(directory, added.servers()));
+                    LogFormat.tell(howToMirror(directory, added.servers()));
                 }
             }
             return secret;
@@ -179,10 +173,7 @@ public final class AccessCommand extends ApiCommand {
     }
 
     @Command(name = "remove", description = "Revoke a credential immediately, on every server on which it is valid.")
-    static final class Remove implements Callable<Integer> {
-        @Mixin
-        private ApiOptions api = new ApiOptions();
-
+    static final class Remove extends ApiCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the credential.")
         private String name = "";
 
@@ -190,7 +181,7 @@ public final class AccessCommand extends ApiCommand {
         private boolean isForAll;
 
         @Override
-        public Integer call() throws InterruptedException {
+        protected int execute() throws InterruptedException {
             if (!isForAll) {
                 return api.run(node -> remove(node, ""));
             }

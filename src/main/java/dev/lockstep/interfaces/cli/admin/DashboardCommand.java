@@ -3,6 +3,7 @@ package dev.lockstep.interfaces.cli.admin;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
@@ -11,12 +12,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
@@ -27,12 +26,9 @@ import picocli.CommandLine.Spec;
         description =
                 "Print the URL of the dashboard. If other machines can reach the dashboard, the URL is also a"
                         + " sign-in link. The link works only once and expires after five minutes. The link gives access to all folders of this server. With --folder, --role or --name, it gives access to only one folder.")
-public final class DashboardCommand implements Callable<Integer> {
+public final class DashboardCommand extends ApiCommand {
     private static final String LINK = "/v1/access/link";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Option(
             names = "--role",
@@ -58,7 +54,7 @@ public final class DashboardCommand implements Callable<Integer> {
     private record Link(String folder, String page, String secret) {}
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int execute() throws InterruptedException {
         List<Link> links = new ArrayList<>();
         int code = api.run(node -> add(node, links));
         if (isForAll
@@ -93,20 +89,10 @@ public final class DashboardCommand implements Callable<Integer> {
     }
 
     private int add(ApiClient node, List<Link> links) throws IOException {
-        String link;
-        try {
-            Responses.Done made = node.post(LINK, new RequestBodies.SignIn(role, name), TIMEOUT)
-                    .as(Responses.Done.class);
-            link = Objects.requireNonNullElse(made.command(), "");
-        } catch (ApiClient.Refused refused) {
-            if (isForAll) {
-                throw refused;
-            }
-            LogFormat.tell(String.valueOf(refused.getMessage()));
-            return ExitCode.FAILED;
-        }
-        // Request the folder's path from the node only if the path will be printed. A busy node may be slow
-        // to answer, and would delay the output needlessly.
+        ApiClient.Answer answer = node.post(LINK, new RequestBodies.SignIn(role, name), TIMEOUT);
+        Responses.Done made = (isForAll ? answer : answer.orFail()).as(Responses.Done.class);
+        String link = Objects.requireNonNullElse(made.command(), "");
+        // A busy node may be slow to answer, so the path is requested only if it will be printed.
         String folder = isForAll || !links.isEmpty() ? node.status().folder() : "";
         int query = link.indexOf('?');
         links.add(

@@ -5,6 +5,7 @@ import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.JsonCommand;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Parameters;
             MembersCommand.MoveVote.class,
             MembersCommand.At.class,
         })
-public final class MembersCommand extends ApiCommand {
+public final class MembersCommand extends JsonCommand {
     /// The end of the message that confirms a removal. Scripts match this text.
     public static final String REMOVED = " is no member any more";
 
@@ -34,15 +35,11 @@ public final class MembersCommand extends ApiCommand {
     private static final String FORCE =
             "Continue even if the cluster would lose its majority or the last copy of a file.";
 
-    @Option(names = "--json", description = "Print the API's JSON.")
-    private boolean isJson;
-
     @Override
     protected int execute() throws IOException, InterruptedException {
         ApiClient client = api.connect();
         if (isJson) {
-            // The JSON output includes the Lockstep version of each member. This request makes the node
-            // fetch those versions.
+            // This request makes the node fetch the versions of the members, which the JSON output includes.
             var _ = client.get("/v1/cluster");
         }
         ApiClient.Answer response = client.get("/v1/members");

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.cli.admin;
 
+import dev.lockstep.base.text.Words;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
@@ -7,7 +8,6 @@ import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.config.OwnerKinds;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.Objects;
 import picocli.CommandLine.Command;
@@ -59,16 +59,14 @@ public final class OwnersCommand extends ApiCommand {
                 "/v1/owners/numbers",
                 new RequestBodies.UseNumbers(isConverting),
                 isConverting ? CONVERT_TIMEOUT : AGREE_TIMEOUT);
-        if (response.statusCode() != HttpURLConnection.HTTP_OK) {
-            throw new IOException(response.refusal().getMessage());
-        }
-        Responses.NumbersUsed answer = response.as(Responses.NumbersUsed.class);
+        Responses.NumbersUsed answer = response.orFail().as(Responses.NumbersUsed.class);
         System.out.println((answer.changed() ? "changed" : "unchanged")
                 + ": owners are replicated by number"
                 + (isConverting ? "; entries converted: " + answer.converted() : ""));
         long left = Objects.requireNonNullElse(answer.left(), 0L);
         if (left > 0) {
-            System.err.println("lockstep: warning: " + left + " files or directories were not converted. Either they"
+            System.err.println("lockstep: warning: " + Words.count(left, "entry was", "entries were")
+                    + " not converted. Either they"
                     + " are being modified, or this server could not set their owner. Check `lockstep status`, then"
                     + " repeat the command here or on another server");
         }

@@ -5,10 +5,11 @@ import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.history.verify.SyncReport;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiCommand;
+import dev.lockstep.interfaces.cli.client.JsonCommand;
 import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,14 +20,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "sync", description = "Wait until all changes made in the node's folder so far are committed.")
-public final class SyncCommand extends ApiCommand {
+public final class SyncCommand extends JsonCommand {
     private static final Duration FIRST_ROUND = Duration.ofSeconds(5);
     /// With `--from-all`, the command stops sending requests when less than this time remains until its timeout.
     /// The other servers need at least this long to respond.
     private static final Duration LAST_ROUND_MIN = Duration.ofMillis(500);
-    /// How much longer the client waits than the timeout that it sends to the node. After that timeout, the node
-    /// still needs time to check which peers are alive and to collect late replies.
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
     /// The longest timeout that the API accepts for one request.
     private static final Duration ROUND_MAX = Duration.ofHours(1);
 
@@ -63,9 +61,6 @@ public final class SyncCommand extends ApiCommand {
     @Option(names = "--timeout", converter = Amount.Seconds.class, description = TIMEOUT_HELP)
     private int timeoutSeconds = 30;
 
-    @Option(names = "--json", description = "Print the API's JSON.")
-    private boolean isJson;
-
     @Override
     protected int execute() throws IOException, InterruptedException {
         if (isFromAll ? isEverywhere || isUp : path != null) {
@@ -77,8 +72,6 @@ public final class SyncCommand extends ApiCommand {
         return isFromAll ? gather(api.connect()) : commit(api.connect());
     }
 
-    /// Implements `--from-all`, which waits for the changes from all reachable servers. Repeats the request with
-    /// a timeout that doubles each time. Between requests, prints the files that are still pending.
     private int gather(ApiClient client) throws IOException {
         String uri = "/v1/gather/" + (path == null ? "" : PathArgument.uri(path, client));
         long deadline = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
@@ -86,7 +79,7 @@ public final class SyncCommand extends ApiCommand {
             long begun = System.nanoTime();
             long millis = shorter(round, Duration.ofNanos(deadline - begun)).toMillis();
             ApiClient.Answer response =
-                    client.post(uri, new RequestBodies.Gather(isScan, millis), round.plus(ANSWER_MAX));
+                    client.post(uri, new RequestBodies.Gather(isScan, millis), round.plus(ApiClient.GATHER_MARGIN));
             if (response.statusCode() == 404) {
                 throw new IOException("the node runs an older version that lacks --from-all. Restart the node with the"
                         + " current version");
@@ -97,7 +90,7 @@ public final class SyncCommand extends ApiCommand {
             if (report.done() || isEarly || deadline - System.nanoTime() < LAST_ROUND_MIN.toNanos()) {
                 return gathered(response, report);
             }
-            report.unsettled().forEach(line -> System.err.println("lockstep: waiting: " + line));
+            report.unsettled().forEach(line -> LogFormat.tell("waiting: " + line));
         }
     }
 
@@ -113,11 +106,10 @@ public final class SyncCommand extends ApiCommand {
                     + ", and has the changes from all reachable servers");
         }
         for (String server : report.absent()) {
-            System.err.println("lockstep: " + server + " does not answer, so its latest changes may be missing from"
-                    + " this folder");
+            LogFormat.tell(server + " does not answer, so its latest changes may be missing from" + " this folder");
         }
         for (String server : report.older()) {
-            System.err.println("lockstep: " + server
+            LogFormat.tell(server
                     + " runs an older build, so this command waits for that server's whole folder, not only for the"
                     + " given path");
         }
@@ -135,26 +127,22 @@ public final class SyncCommand extends ApiCommand {
             System.out.println("committed up to log index " + report.index() + where(isEverywhere, isUp, report));
         }
         for (String server : report.absent()) {
-            System.err.println(
-                    "lockstep: " + server + " does not answer. It will get the changes when it is back online");
+            LogFormat.tell(server + " does not answer. It will get the changes when it is back online");
         }
         for (String server : report.joining()) {
-            System.err.println(
-                    "lockstep: " + server + " is still joining the cluster, so this command did not wait for it");
+            LogFormat.tell(server + " is still joining the cluster, so this command did not wait for it");
         }
         for (PathProblem file : report.changing()) {
-            System.err.println("lockstep: " + (file.path().isEmpty() ? "a file" : file.path())
-                    + " is not committed: it " + file.reason());
+            LogFormat.tell((file.path().isEmpty() ? "a file" : file.path()) + " is not committed: it " + file.reason());
         }
         for (SyncReport.Unplaced file : report.unplaced()) {
-            System.err.println("lockstep: " + file.node() + " cannot write "
+            LogFormat.tell(file.node() + " cannot write "
                     + (file.path().isEmpty() ? "a file" : file.path()) + ", and will retry: "
                     + file.reason());
         }
         return settled(report.done(), report.unsettled());
     }
 
-    /// Returns the end of the success message, which says which servers have written the changes to disk.
     static String where(boolean isEverywhere, boolean isUp, SyncReport report) {
         List<String> skipped = new ArrayList<>(report.joining());
         if (isEverywhere) {
@@ -166,7 +154,7 @@ public final class SyncCommand extends ApiCommand {
     }
 
     private static int settled(boolean isDone, List<String> unsettled) {
-        unsettled.forEach(line -> System.err.println("lockstep: not settled: " + line));
+        unsettled.forEach(line -> LogFormat.tell("not settled: " + line));
         return isDone ? ExitCode.OK : ExitCode.NOT_IN_TIME;
     }
 }

@@ -2,7 +2,7 @@ package dev.lockstep.interfaces.cli.admin;
 
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiCommand;
+import dev.lockstep.interfaces.cli.client.JsonCommand;
 import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.node.status.EditTrace;
@@ -13,20 +13,16 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "trace",
         description = "Show how long each stage of replication took on each node, for the most recent edits of a file.")
-public final class TraceCommand extends ApiCommand {
+public final class TraceCommand extends JsonCommand {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
 
     @Parameters(paramLabel = "PATH", description = "Path in the folder.")
     private String path = "";
-
-    @Option(names = "--json", description = "Print the API's JSON.")
-    private boolean isJson;
 
     @Override
     protected int execute() throws IOException, InterruptedException {
@@ -56,8 +52,7 @@ public final class TraceCommand extends ApiCommand {
         return ExitCode.OK;
     }
 
-    /// Prints the state of the file on each server. The lines go to standard error, so that scripts that read
-    /// standard output get only the table.
+    /// These lines go to standard error, so that scripts that read standard output get only the table.
     private void printServers(ApiClient client) throws IOException {
         try {
             client.get("/v1/state/" + PathArgument.uri(path, client))
@@ -65,8 +60,7 @@ public final class TraceCommand extends ApiCommand {
                     .servers()
                     .forEach(server -> System.err.println(server.line()));
         } catch (ApiClient.Refused olderNode) {
-            // A node that runs Lockstep 1.0 does not support this request. In that case, the command prints
-            // its table without the state on each server.
+            // Lockstep 1.0 does not support this request, so the state on each server is omitted.
         }
     }
 }

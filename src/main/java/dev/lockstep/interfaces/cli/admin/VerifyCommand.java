@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.cli.admin;
 
+import dev.lockstep.base.text.Words;
 import dev.lockstep.history.verify.DeepState;
 import dev.lockstep.history.verify.TreeState;
 import dev.lockstep.history.verify.VerifyReport;
@@ -21,8 +22,7 @@ import picocli.CommandLine.Option;
                 + " list of files), and list any differences.")
 public final class VerifyCommand extends ApiCommand {
     private static final Duration STEP = Duration.ofSeconds(2);
-    /// How long the client waits for the node's response. This is very long because the node enforces its own
-    /// timeouts, which grow with the size of the folder.
+    /// The node enforces its own timeouts, which grow with the size of the folder, so this one is very long.
     private static final Duration ANSWER_MAX = Duration.ofHours(4);
 
     @Option(names = "--json", description = "Print the API's JSON.")
@@ -61,8 +61,8 @@ public final class VerifyCommand extends ApiCommand {
         StringJoiner text = new StringJoiner("; ");
         for (DeepState one : report.deep()) {
             text.add(String.format(
-                    "%s has read %s of %s files, %d MB",
-                    one.node(), one.files(), one.filesTotal(), one.bytes() / 1_000_000));
+                    "%s has read %s of %s files, %s",
+                    one.node(), one.files(), one.filesTotal(), Words.bytes(one.bytes())));
         }
         return text.toString();
     }
@@ -84,13 +84,20 @@ public final class VerifyCommand extends ApiCommand {
                     tree.index(),
                     tree.folderDigest().replaceFirst("^..", "")));
             for (String difference : tree.differences()) {
-                text.append("  differs: ").append(difference).append('\n');
+                text.append(tree.uncompared().contains(difference) ? "  not compared: " : "  differs: ")
+                        .append(difference)
+                        .append('\n');
             }
         }
         for (String unreached : report.unreached()) {
             text.append("not reached: ").append(unreached).append('\n');
         }
-        boolean isSame = report.same();
-        return text + (isSame ? "all folders are the same" : "NOT the same");
+        if (report.inconclusive()) {
+            return text + "no difference was found, but "
+                    + (report.unreached().isEmpty()
+                            ? "changes that are not replicated yet could not be compared; see `lockstep status`"
+                            : "the nodes that were not reached could not be compared");
+        }
+        return text + (report.same() ? "all folders are the same" : "NOT the same");
     }
 }

@@ -3,12 +3,11 @@ package dev.lockstep.interfaces.cli.admin;
 import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiCommand;
+import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -45,7 +44,7 @@ public final class WaitCommand extends ApiCommand {
         long deadline = System.nanoTime() + timeoutSeconds * 1_000_000_000L;
         StringBuilder wanted = new StringBuilder(isStrict || !paths.isEmpty() ? "&strict=true" : "");
         for (String path : paths) {
-            wanted.append("&path=").append(URLEncoder.encode(PathResolver.find(path, client), StandardCharsets.UTF_8));
+            wanted.append("&path=").append(PathArgument.parameter(PathResolver.find(path, client)));
         }
         while (true) {
             long left = Math.max(0, Math.ceilDiv(deadline - System.nanoTime(), 1_000_000_000L));

@@ -10,6 +10,7 @@ import dev.lockstep.interfaces.cli.config.Folders;
 import dev.lockstep.interfaces.cli.config.InstalledService;
 import dev.lockstep.interfaces.cli.text.ProgressLine;
 import dev.lockstep.interfaces.node.status.NodeStatus;
+import dev.lockstep.interfaces.node.status.Severity;
 import dev.lockstep.interfaces.overview.ClusterView;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -35,6 +37,12 @@ import tools.jackson.databind.node.MissingNode;
 
 /// Sends requests to the API of one node.
 public final class ApiClient {
+    /// How much longer the client waits than the timeout that it sends to the node. After that timeout, the node
+    /// still needs time to check which peers are alive and to collect late replies.
+    public static final Duration GATHER_MARGIN = Duration.ofSeconds(30);
+    /// The maximum number of entries that a node returns in one response.
+    public static final int LIST_PAGE = 10_000;
+
     private static final List<Address> USUAL =
             List.of(new Address("127.0.0.1", 9001), new Address("127.0.0.1", 9002), new Address("127.0.0.1", 9003));
     private static final Pattern URL = Pattern.compile("^http://|/$");
@@ -69,8 +77,7 @@ public final class ApiClient {
             return bytes;
         }
 
-        /// Returns the revision of the downloaded file, or an empty string if the response body is not a
-        /// file.
+        /// Returns the revision of the downloaded file, or an empty string if the body is not a file.
         String revision() {
             return revision;
         }
@@ -98,7 +105,14 @@ public final class ApiClient {
             }
         }
 
-        /// Converts this response into an exception, for a status code that the caller does not expect.
+        /// Throws a plain [IOException] for any error, so that the command exits with status 1.
+        public Answer orFail() throws IOException {
+            if (statusCode != HttpURLConnection.HTTP_OK) {
+                throw new IOException(refusal().getMessage());
+            }
+            return this;
+        }
+
         public Refused refusal() {
             return new Refused(statusCode, body);
         }
@@ -158,16 +172,12 @@ public final class ApiClient {
         return new ApiClient(address, new InetSocketAddress(address.host(), address.port()));
     }
 
-    /// Creates a client for a Unix socket.
-    ///
-    /// @param socket the API socket of the node
     /// @param address the TCP address of the same node, which is shown in messages
     static ApiClient at(Path socket, Address address) {
         return new ApiClient(address, UnixDomainSocketAddress.of(socket));
     }
 
-    /// Signals that no node responds. The message has two parts: `fact` describes the problem, and `wayOut` tells
-    /// the user how to fix it.
+    /// Signals that no node responds. `fact` describes the problem, and `wayOut` tells the user how to fix it.
     public static final class Unreachable extends IOException {
         private final String fact;
         private final String wayOut;
@@ -204,9 +214,6 @@ public final class ApiClient {
         throw unreachable(candidates, wayOut(given, data, config));
     }
 
-    /// Connects to all nodes on this machine that respond, or only to the node that the arguments select.
-    ///
-    /// @return at least one client
     static List<ApiClient> connectAll(@Nullable String given, @Nullable Path data, @Nullable Path config)
             throws IOException {
         List<Candidate> candidates = candidates(given, data, config);
@@ -318,7 +325,9 @@ public final class ApiClient {
     public String work() {
         try {
             String left = quietly("/v1/cluster").as(ClusterView.class).nodes().stream()
-                    .filter(member -> !member.why().equals("in step"))
+                    .filter(member -> !member.tone().equals(Severity.OK.text())
+                            || Stream.of(member.behind(), member.pending(), member.toPlace())
+                                    .anyMatch(count -> count != null && count.longValue() > 0))
                     .map(member ->
                             member.node() + ": " + member.why() + (member.note() == null ? "" : ", " + member.note()))
                     .collect(Collectors.joining("; "));
@@ -400,14 +409,10 @@ public final class ApiClient {
         return "If-Match: \"" + revision + "\"\r\n";
     }
 
-    /// Sends a POST request and returns the response body as a stream, so that the caller can read it as it
-    /// arrives.
     InputStream openPost(String path, Record asked) throws IOException {
         return content(send("POST", path, JSON, RecordJson.write(asked), OPEN_TIMEOUT));
     }
 
-    /// Sends a request to restore a file.
-    ///
     /// @param ifMatch the revision that the file must currently have, or null to restore unconditionally
     public Answer restore(String path, @Nullable String ifMatch, Duration timeout) throws IOException {
         return post(path, new RequestBodies.Timed(timeout.toMillis()), timeout, ifMatch);

@@ -32,21 +32,15 @@ public record Candidate(
         @Nullable Path socket,
         boolean isNamed,
         @Nullable Path folder) {
-    Candidate(Address address, @Nullable Path state, @Nullable Path socket, boolean isNamed) {
-        this(address, state, socket, isNamed, null);
-    }
 
     static Candidate named(Address address) {
-        return new Candidate(address, null, null, true);
+        return new Candidate(address, null, null, true, null);
     }
 
     static Candidate usual(Address address) {
-        return new Candidate(address, null, null, false);
+        return new Candidate(address, null, null, false, null);
     }
 
-    /// Returns the nodes of a demo, sorted by port.
-    ///
-    /// @param data the data directory of the demo
     static List<Candidate> announced(Path data) throws IOException {
         List<Candidate> found = new ArrayList<>();
         Path states = data.resolve(".lockstep");
@@ -56,7 +50,7 @@ public record Candidate(
                     Path api = node.resolve("api");
                     if (Files.isReadable(api)) {
                         found.add(new Candidate(
-                                Address.parse(Files.readString(api).strip()), node, ApiSocket.in(node), false));
+                                Address.parse(Files.readString(api).strip()), node, ApiSocket.in(node), false, null));
                     }
                 }
             }
@@ -101,8 +95,7 @@ public record Candidate(
             PortOwner.requireTrusted(address);
         }
         ApiClient client = ApiClient.at(address);
-        // Check that the right node answers. The expected node may have exited, and another node may be using the
-        // port.
+        // The expected node may have exited, and another node may be using the port.
         boolean isRight = client.answers() && (state == null || isAlive(state) || isMeant(client, state));
         return isRight && hasFolder(client) ? client : null;
     }

@@ -3,8 +3,6 @@ package dev.lockstep.interfaces.cli.client;
 import dev.lockstep.interfaces.api.json.RecordJson;
 import dev.lockstep.interfaces.api.json.Responses;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
@@ -17,8 +15,6 @@ public final class ChangeStream {
     private final String question;
     private String since;
 
-    /// One batch of changes from the node.
-    ///
     /// @param index the log index up to which all changes have been delivered, including this batch
     public record Page(String index, List<Received> changes) {}
 
@@ -41,13 +37,12 @@ public final class ChangeStream {
         this.connection = connection;
         StringBuilder uri = new StringBuilder("/v1/changes/" + path + "?agreed=" + isAgreed);
         for (String pattern : patterns) {
-            uri.append("&only=").append(URLEncoder.encode(pattern, StandardCharsets.UTF_8));
+            uri.append("&only=").append(PathArgument.parameter(pattern));
         }
         this.question = uri + "&since=";
         this.since = since;
     }
 
-    /// Returns the node's current log index.
     public static String now(ApiClient client) throws IOException {
         return Long.toString(
                 client.get("/v1/changes").as(Responses.KnownRange.class).index());

@@ -69,15 +69,10 @@ public final class Marks {
     }
 
     public Optional<String> find(String name) {
-        return lines.stream()
-                .map(LINE::matcher)
-                .filter(line -> line.matches() && line.group(1).equals(name))
-                .map(line -> line.group(2))
-                .findFirst();
+        return Optional.ofNullable(all().get(name)).map(String::valueOf);
     }
 
-    /// Adds a mark. Returns false if the marks file was changed concurrently. The caller must then read the marks
-    /// again and retry.
+    /// Returns false if the file was changed concurrently. The caller must then read the marks again and retry.
     public boolean add(String name, String logIndex) throws IOException {
         lines.add(name + " " + logIndex + " " + Instant.now().truncatedTo(ChronoUnit.SECONDS));
         ApiClient.Answer answer = client.replace("/v1/files/" + FILE, revision, String.join("\n", lines) + "\n");

@@ -40,9 +40,7 @@ public final class Moment {
                 : "-";
     }
 
-    /// Parses a point in time like [#parse], but also accepts the name of a mark.
-    ///
-    /// @return a log index or an ISO 8601 time
+    /// Like [#parse], but also accepts the name of a mark.
     public static String of(String text, ApiClient client) throws IOException {
         try {
             return parse(text, HERE);
@@ -84,6 +82,10 @@ public final class Moment {
         return DATE_AND_TIME.format(time.atZone(HERE.getZone()));
     }
 
+    public static String local(long millis) {
+        return millis != 0 ? local(Instant.ofEpochMilli(millis)) : "-";
+    }
+
     public static String local(@Nullable String time) {
         return time != null ? local(Instant.parse(time)) : "-";
     }
@@ -108,7 +110,7 @@ public final class Moment {
             if (typed.contains("-")) {
                 return LocalDate.parse(typed).atStartOfDay(now.getZone()).toInstant();
             }
-            return now.toInstant().minusSeconds(Amount.seconds(typed, 0));
+            return now.toInstant().minusSeconds(Amount.seconds(typed.replaceFirst("(?i)\\s+ago$", ""), 0));
         } catch (DateTimeParseException | IllegalArgumentException malformed) {
             throw new IllegalArgumentException(
                     "not a point in time: " + typed + "; write it like 184221 (a log index), 13:00, 2h, yesterday or"

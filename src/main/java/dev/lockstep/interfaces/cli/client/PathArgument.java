@@ -2,6 +2,8 @@ package dev.lockstep.interfaces.cli.client;
 
 import dev.lockstep.base.model.Escaped;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -40,6 +42,11 @@ public record PathArgument(String uri, Optional<String> revision) {
         return encode(PathResolver.find(text, client));
     }
 
+    /// Encodes a query parameter. Unlike [#encode], this leaves `\xNN` escapes to the node.
+    public static String parameter(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
     public static String encode(String path) {
         StringBuilder uri = new StringBuilder();
         for (byte each : Escaped.parse(path).unsafeArray()) {
@@ -54,8 +61,6 @@ public record PathArgument(String uri, Optional<String> revision) {
         return uri.toString();
     }
 
-    /// Returns the query string that selects the revision. If `isLocal` is set, the query also tells the node to
-    /// answer without consulting the cluster.
     public String query(boolean isLocal) {
         String asked = revision.map(value -> "revision=" + value).orElse("");
         String local = isLocal ? "consistency=local" : "";

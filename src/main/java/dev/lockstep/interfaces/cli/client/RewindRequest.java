@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.cli.client;
 
+import dev.lockstep.base.text.Words;
 import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
@@ -49,8 +50,7 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
         String last = last(lines);
         Responses.Rewound result = ApiClient.read(last, Responses.Rewound.class);
         if (result.undo() != null) {
-            // Wait for the restored files, because the user may read them from the folder as soon as the command
-            // exits.
+            // The user may read the restored files from the folder as soon as the command exits.
             var _ = client.sync(PLACING_MAX);
         }
         if (isJson) {
@@ -62,8 +62,7 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
         }
         if (!isJson) {
             long seconds = Duration.ofNanos(System.nanoTime() - begunNanos).toSeconds();
-            int done = result.done();
-            System.out.println(done + (done == 1 ? " change in " : " changes in ") + Math.max(1, seconds)
+            System.out.println(Words.plainCount(result.done(), "change", "changes") + " in " + Math.max(1, seconds)
                     + " s. To undo this: lockstep rewind" + (shown.isEmpty() ? "" : " " + ShellWord.of(shown))
                     + " --to "
                     + result.undo());
@@ -100,7 +99,7 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
     static void showLeft(Responses.Rewound result) {
         int count = result.of() - result.done();
         if (count > 0) {
-            System.out.println(count + (count == 1 ? " path was" : " paths were") + " left unchanged:");
+            System.out.println(Words.plainCount(count, "path was", "paths were") + " left unchanged:");
         }
         int shown = 0;
         for (PathProblem left : Objects.requireNonNullElse(result.left(), List.<PathProblem>of())) {

@@ -26,11 +26,6 @@ import java.util.Set;
 /// opens a new connection, because the node may have restarted.
 public record VolumeNode(ApiClient.Connection connection) implements NodeApi {
     private static final Duration ASK_AGAIN = Duration.ofMillis(250);
-    /// How much longer the client waits than the timeout that it sends to the node. After that timeout, the node
-    /// still needs time to check which peers are alive and to collect late replies.
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
-    /// The maximum number of entries that a node returns in one response.
-    private static final int PAGE = 10_000;
 
     private ApiClient client() throws IOException {
         try {
@@ -94,13 +89,13 @@ public record VolumeNode(ApiClient.Connection connection) implements NodeApi {
         List<Listing.ListedEntry> entries = new ArrayList<>();
         for (String after = "";
                 ;
-                after = "&after=" + PathArgument.encode(entries.getLast().name())) {
+                after = "&after=" + PathArgument.parameter(entries.getLast().name())) {
             ApiClient.Answer answer = client().quietly(uri("list", directory) + query(reading) + after);
             List<Listing.ListedEntry> page = answer.statusCode() == HTTP_NOT_FOUND
                     ? List.of()
                     : answer.as(Listing.class).entries();
             entries.addAll(page);
-            if (page.size() < PAGE) {
+            if (page.size() < ApiClient.LIST_PAGE) {
                 return entries;
             }
         }
@@ -164,7 +159,9 @@ public record VolumeNode(ApiClient.Connection connection) implements NodeApi {
 
     private Gathered await(String uri, Duration patience) throws IOException {
         GatherReport report = client().post(
-                        uri, new RequestBodies.Gather(false, patience.toMillis()), patience.plus(ANSWER_MAX))
+                        uri,
+                        new RequestBodies.Gather(false, patience.toMillis()),
+                        patience.plus(ApiClient.GATHER_MARGIN))
                 .as(GatherReport.class);
         boolean isUnexplained = !report.done() && report.unsettled().isEmpty();
         return new Gathered(

@@ -1,5 +1,7 @@
 package dev.lockstep.interfaces.cli.config;
 
+import dev.lockstep.base.failure.ErrorCode;
+import dev.lockstep.base.failure.OlderTexts;
 import dev.lockstep.base.model.Build;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.periodic.Defect;
@@ -19,6 +21,8 @@ import java.util.Optional;
 public final class ExitReason {
     private static final String FILE = "ended";
     private static final String DEFECT_FILE = "defect";
+    /// Separates the reason from its [ErrorCode], which older versions do not store.
+    private static final String CODE = "\ncode=";
 
     private ExitReason() {}
 
@@ -26,8 +30,9 @@ public final class ExitReason {
         if (cause instanceof StateDirectory.InUse) {
             return;
         }
+        ErrorCode code = ErrorCode.of(cause);
         try {
-            new DurableFiles().write(state.resolve(FILE), Bytes.utf8(String.valueOf(cause.getMessage())));
+            new DurableFiles().write(state.resolve(FILE), Bytes.utf8(cause.getMessage() + CODE + code.text()));
         } catch (IOException unwritable) {
             // This failure can be ignored, because the reason is also in the log.
         }
@@ -61,8 +66,11 @@ public final class ExitReason {
         }
     }
 
-    /// Returns the stored reason, or an empty result if none is stored or this user may not read the file.
     public static Optional<String> of(Path state) {
+        return read(state).map(text -> text.split(CODE, 2)[0]);
+    }
+
+    private static Optional<String> read(Path state) {
         try {
             return Optional.of(Files.readString(state.resolve(FILE)));
         } catch (IOException unknown) {
@@ -70,7 +78,6 @@ public final class ExitReason {
         }
     }
 
-    /// Returns the time at which the reason was stored, or an empty result if there is no reason.
     public static Optional<FileTime> time(Path state) {
         try {
             return Optional.of(Files.getLastModifiedTime(state.resolve(FILE)));
@@ -80,8 +87,7 @@ public final class ExitReason {
     }
 
     public static boolean isOfRemoval(Path state) {
-        return of(state)
-                .filter(words -> words.contains(" was removed from the cluster"))
-                .isPresent();
+        String[] parts = read(state).orElse("").split(CODE, 2);
+        return (parts.length == 2 ? ErrorCode.parse(parts[1]) : OlderTexts.ofExit(parts[0])) == ErrorCode.REMOVED;
     }
 }

@@ -1,12 +1,12 @@
 package dev.lockstep.interfaces.cli.demo;
 
 import dev.lockstep.base.model.Build;
-import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -106,15 +106,18 @@ public final class BenchCommand implements Callable<Integer> {
         System.out.printf("%-30s %24s %24s%n", what, alone, replicated);
     }
 
-    private static void await(Path file, Polling.Attempt<Boolean, IOException> isSeen, long startNanos)
+    private static void await(LocalNodes cluster, Path name, DirectoryStream.Filter<Path> isSeen, long startNanos)
             throws IOException, InterruptedException {
-        while (!isSeen.run()) {
-            long waited = System.nanoTime() - startNanos;
-            if (waited > ARRIVAL_MAX_NANOS) {
-                throw new IOException("timed out waiting for " + file + " to be replicated");
+        for (int node = 2; node <= cluster.size(); node++) {
+            Path file = cluster.folder(node).resolve(name);
+            while (!isSeen.accept(file)) {
+                long waited = System.nanoTime() - startNanos;
+                if (waited > ARRIVAL_MAX_NANOS) {
+                    throw new IOException("timed out waiting for " + file + " to be replicated");
+                }
+                // Poll less often as the wait gets longer, so that polling does not take CPU time from the nodes.
+                TimeUnit.NANOSECONDS.sleep(Math.clamp(waited / 100, 100_000, 10_000_000));
             }
-            // Poll less often as the wait gets longer, so that polling does not take CPU time from the nodes.
-            TimeUnit.NANOSECONDS.sleep(Math.clamp(waited / 100, 100_000, 10_000_000));
         }
     }
 
@@ -144,10 +147,7 @@ public final class BenchCommand implements Callable<Integer> {
             byte[] edit = bytes(EDIT_BYTES);
             long start = System.nanoTime();
             Files.write(cluster.folder(1).resolve(name), edit);
-            for (int node = 2; node <= cluster.size(); node++) {
-                Path file = cluster.folder(node).resolve(name);
-                await(file, () -> Files.exists(file), start);
-            }
+            await(cluster, Path.of(name), Files::exists, start);
             arrived[i] = System.nanoTime() - start;
         }
         row(what, milliseconds(synced), milliseconds(arrived));
@@ -196,10 +196,7 @@ public final class BenchCommand implements Callable<Integer> {
         try (FileChannel file = FileChannel.open(cluster.folder(1).resolve(name), StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.wrap(new byte[] {changed}), middle);
         }
-        for (int node = 2; node <= cluster.size(); node++) {
-            Path file = cluster.folder(node).resolve(name);
-            await(file, () -> byteAt(file, middle) == changed, start);
-        }
+        await(cluster, name, file -> byteAt(file, middle) == changed, start);
         row("one byte changed in it", "", seconds(start));
     }
 
@@ -211,9 +208,6 @@ public final class BenchCommand implements Callable<Integer> {
         return one.get(0);
     }
 
-    /// Measures copying the files without and with Lockstep, and prints both durations. The first measurement
-    /// makes one plain local copy for each receiving node. The second measurement copies the files into the first
-    /// node's folder, and waits until all other nodes have the files.
     private static void copies(LocalNodes cluster, Path alone, Path sources, List<Path> names, String what)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
@@ -225,11 +219,8 @@ public final class BenchCommand implements Callable<Integer> {
 
         start = System.nanoTime();
         copy(sources, names, cluster.folder(1));
-        for (int node = 2; node <= cluster.size(); node++) {
-            for (Path name : names) {
-                Path file = cluster.folder(node).resolve(name);
-                await(file, () -> Files.exists(file), start);
-            }
+        for (Path name : names) {
+            await(cluster, name, Files::exists, start);
         }
         row(what, withoutNodes, seconds(start));
     }

@@ -1,9 +1,11 @@
 package dev.lockstep.interfaces.cli.demo;
 
+import dev.lockstep.base.text.Words;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.interfaces.cli.config.HistoryOptions;
 import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -49,11 +51,11 @@ public final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (nodes < 1 || nodes > NODES_MAX) {
-            System.err.println("lockstep: --nodes must be 1 to " + NODES_MAX);
+            LogFormat.tell("--nodes must be 1 to " + NODES_MAX);
             return ExitCode.WRONG_USAGE;
         }
         if (!isPortRange(raftPort) || !isPortRange(httpPort) || Math.abs(raftPort - httpPort) < nodes) {
-            System.err.println("lockstep: --raft-port and --http-port must be 1 to " + (PORT_MAX - nodes + 1)
+            LogFormat.tell("--raft-port and --http-port must be 1 to " + (PORT_MAX - nodes + 1)
                     + ", and the two ports must differ by at least " + nodes);
             return ExitCode.WRONG_USAGE;
         }
@@ -61,7 +63,7 @@ public final class DemoCommand implements Callable<Integer> {
         try {
             options = history.arguments();
         } catch (InvalidConfiguration malformed) {
-            System.err.println("lockstep: " + malformed.getMessage());
+            LogFormat.tell(String.valueOf(malformed.getMessage()));
             return ExitCode.WRONG_USAGE;
         }
         DemoRecord demo = new DemoRecord(data, nodes, raftPort, httpPort);
@@ -73,7 +75,7 @@ public final class DemoCommand implements Callable<Integer> {
             cluster.requirePorts();
             demo.claim();
             isClaimed = true;
-            System.out.println("starting " + nodes + (nodes == 1 ? " node ..." : " nodes ..."));
+            System.out.println("starting " + Words.count(nodes, "node") + " ...");
             long startedNanos = System.nanoTime();
             if (!cluster.start()) {
                 return ExitCode.FAILED;
@@ -81,7 +83,7 @@ public final class DemoCommand implements Callable<Integer> {
             printReady(cluster, (System.nanoTime() - startedNanos) / 1e9);
             return watch(cluster);
         } catch (StartRefused | IOException refused) {
-            System.err.println("lockstep: " + refused.getMessage());
+            LogFormat.tell(String.valueOf(refused.getMessage()));
             return ExitCode.FAILED;
         }
     }
@@ -107,9 +109,7 @@ public final class DemoCommand implements Callable<Integer> {
                     leader.equals("node" + i) ? "   leader" : "");
         }
         String where = data.equals(DATA) ? "" : " --data " + data;
-        System.out.println();
-        System.out.println("Try in another terminal:");
-        System.out.println();
+        System.out.printf("%nTry in another terminal:%n%n");
         System.out.println("  echo \"Hello World!\" > " + data.resolve("node1/hello.txt"));
         System.out.println("  cat " + data + "/node*/hello.txt");
         System.out.println("  ./lockstep status" + where);
@@ -135,7 +135,7 @@ public final class DemoCommand implements Callable<Integer> {
             }
             TimeUnit.MILLISECONDS.sleep(200);
         }
-        System.err.println("lockstep: all nodes have exited");
+        LogFormat.tell("all nodes have exited");
         return ExitCode.FAILED;
     }
 

@@ -5,22 +5,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the command line that starts Lockstep in another process, with the same JVM and class path. Nodes and
 /// short-lived commands use different JVM options and different ahead-of-time caches. The caches are created at
 /// build time.
 enum Jvm {
-    NODE("node"),
-    COMMAND("command");
+    NODE,
+    COMMAND;
 
-    private final String name;
+    private final String name = name().toLowerCase(Locale.ROOT);
 
-    Jvm(String name) {
-        this.name = name;
-    }
-
-    /// Returns the JVM's command line, to which the caller appends Lockstep's arguments.
     List<String> command() {
         Path cache = beside(".aot");
         return command(cache == null ? List.of() : List.of("-XX:AOTCache=" + cache));

@@ -12,9 +12,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -35,13 +33,8 @@ final class LocalNodes {
     private final List<Integer> apiPorts;
     private final List<String> options;
     private final List<Process> processes = new CopyOnWriteArrayList<>();
-    private final Map<Integer, ApiClient> apis = new HashMap<>();
     private volatile boolean isStopping;
 
-    /// @param data      the parent directory of the nodes' folders
-    /// @param peerPorts the port on which each node accepts connections from other nodes
-    /// @param apiPorts  the API port of each node
-    /// @param options   additional command-line options for every node
     LocalNodes(Path data, List<Integer> peerPorts, List<Integer> apiPorts, List<String> options) {
         this.data = data;
         this.peerPorts = List.copyOf(peerPorts);
@@ -49,7 +42,6 @@ final class LocalNodes {
         this.options = List.copyOf(options);
     }
 
-    /// Returns a temporary cluster that uses free ports. Its nodes are not started yet.
     static LocalNodes temporary(Path data, int size) throws IOException {
         List<Integer> ports = new ArrayList<>();
         while (ports.size() < 2 * size) {
@@ -84,7 +76,7 @@ final class LocalNodes {
     }
 
     ApiClient api(int node) {
-        return apis.computeIfAbsent(node, number -> ApiClient.at(new Address("127.0.0.1", apiPort(number))));
+        return ApiClient.at(new Address("127.0.0.1", apiPort(node)));
     }
 
     boolean isStopping() {
@@ -120,8 +112,6 @@ final class LocalNodes {
         return arguments;
     }
 
-    /// Starts all nodes, and waits until they are ready.
-    ///
     /// @return false if a node failed to start (the failure is printed on standard error), or if [#stop()] was
     ///     called
     boolean start() throws IOException, InterruptedException {
@@ -195,7 +185,6 @@ final class LocalNodes {
         return lines.subList(Math.max(0, lines.size() - LOG_LINES_SHOWN), lines.size());
     }
 
-    /// Stops all nodes, and returns whether any node was still running.
     boolean stop() {
         isStopping = true;
         List<Process> alive = processes.stream().filter(Process::isAlive).toList();

@@ -1,24 +1,28 @@
 package dev.lockstep.interfaces.cli.files;
 
 import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.text.Words;
 import dev.lockstep.history.edit.Conflict;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiCommand;
+import dev.lockstep.interfaces.cli.client.JsonCommand;
+import dev.lockstep.interfaces.cli.client.Moment;
+import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.client.PathResolver;
 import dev.lockstep.interfaces.cli.client.ResolvedArguments;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.cli.text.ProgressLine;
 import dev.lockstep.interfaces.cli.text.Screen;
+import dev.lockstep.interfaces.cli.text.Table;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -33,21 +37,30 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 @Command(name = "conflicts", description = "List the conflict copies.", subcommands = ConflictsCommand.Settle.class)
-public final class ConflictsCommand extends ApiCommand {
+public final class ConflictsCommand extends JsonCommand {
     public static final List<String> CHOICES = List.of("file", "copy", "both");
     private static final String ALL = "/v1/conflicts?limit=20000";
 
-    @Option(names = "--json", description = "Print the API's JSON.")
-    private boolean isJson;
+    @Option(names = "--long", description = "Show the time, node and size even if the output is not a terminal.")
+    private boolean isLong;
 
     @Override
     protected int execute() throws IOException, InterruptedException {
-        ApiClient client = api.connect();
-        ApiClient.Answer answer = client.get(ALL);
+        ApiClient.Answer answer = api.connect().get(ALL);
+        List<Conflict> conflicts = answer.as(Responses.Copies.class).conflicts();
         if (isJson) {
             System.out.println(answer.text());
+        } else if (!conflicts.isEmpty() && (isLong || Screen.OUT.isTerminal())) {
+            Table table = new Table(2);
+            table.addHead("TIME", "NODE", "SIZE", "CONFLICT COPY");
+            for (Conflict one : conflicts) {
+                String node = Objects.toString(one.copyNode(), "-");
+                table.add(Moment.local(one.copyTime()), node, Table.size(one.copyBytes()), one.copy());
+            }
+            System.out.print(table);
+            LogFormat.tell("to resolve one, run `lockstep conflicts settle PATH` with --keep file, copy or both");
         } else {
-            answer.as(Responses.Copies.class).conflicts().forEach(one -> System.out.println(one.copy()));
+            conflicts.forEach(one -> System.out.println(one.copy()));
         }
         return ExitCode.OK;
     }
@@ -60,8 +73,7 @@ public final class ConflictsCommand extends ApiCommand {
 
         private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-        /// The number of concurrent requests. The node batches requests that arrive together into one log
-        /// entry.
+        /// The node batches requests that arrive together into one log entry.
         private static final int AT_ONCE = 16;
 
         @Parameters(paramLabel = "PATH", arity = "0..1", description = "A file, its conflict copy, or a directory.")
@@ -134,14 +146,13 @@ public final class ConflictsCommand extends ApiCommand {
                 settled += open.size() - refusals.size();
                 open = refusals.size() == open.size() ? List.of() : chosen(top, client);
             }
-            System.out.println(settled + (settled == 1 ? " conflict is" : " conflicts are") + " settled");
+            System.out.println(Words.plainCount(settled, "conflict is", "conflicts are") + " settled");
             refusals.forEach(LogFormat::tell);
             return refusals.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
         }
 
         private static void showMerge(Conflict conflict, ApiClient client) throws IOException {
-            ApiClient.Answer answer = client.get(
-                    "/v1/conflicts/merge?copy=" + URLEncoder.encode(conflict.copy(), StandardCharsets.UTF_8));
+            ApiClient.Answer answer = client.get("/v1/conflicts/merge?copy=" + PathArgument.parameter(conflict.copy()));
             if (answer.statusCode() == HttpURLConnection.HTTP_CONFLICT) {
                 System.out.println("--- " + answer.refusal().getMessage());
                 return;
@@ -162,7 +173,6 @@ public final class ConflictsCommand extends ApiCommand {
                     .toList();
         }
 
-        /// Tries once to resolve each conflict, and returns an error message for each failure.
         private List<String> round(List<Conflict> conflicts, ApiClient client)
                 throws IOException, InterruptedException {
             List<Callable<Optional<String>>> calls = new ArrayList<>();

@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.cli.files;
 
 import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.base.text.Words;
 import dev.lockstep.history.erase.ErasurePlan;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.api.json.Responses;
@@ -13,7 +14,6 @@ import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.Consent;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.ProgressLine;
-import dev.lockstep.interfaces.cli.text.Table;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,8 +34,7 @@ import tools.jackson.databind.node.ObjectNode;
         description = "Permanently remove the old versions of a file or directory from all members. The command first"
                 + " shows what it would erase. Current files are never changed.")
 public final class EraseCommand extends PathCommand {
-    /// How long to wait for pending changes to be committed. For example, the user may have deleted the file just
-    /// before running this command.
+    /// How long to wait for pending changes, because the user may have just deleted the file.
     private static final Duration SYNC_MAX = Duration.ofSeconds(5);
 
     private static final Duration ANSWER_MAX = Duration.ofHours(1);
@@ -130,7 +129,6 @@ public final class EraseCommand extends PathCommand {
         return ExitCode.NOT_IN_TIME;
     }
 
-    /// Waits until all members have finished erasing, and returns the members that did not finish in time.
     private List<String> awaitMembers(ApiClient client) throws InterruptedException {
         AtomicReference<List<String>> unfinished = new AtomicReference<>(List.of("any member"));
         try (ProgressLine _ =
@@ -144,8 +142,6 @@ public final class EraseCommand extends PathCommand {
         }
     }
 
-    /// Returns the members that are still erasing. The `Optional` is empty if the node does not respond, for
-    /// example during a restart.
     private static Optional<List<String>> erasing(ApiClient client) {
         try {
             return Optional.of(
@@ -160,16 +156,17 @@ public final class EraseCommand extends PathCommand {
         lines.add(
                 plan.versions() == 0
                         ? "The history of " + path + " has no version to erase."
-                        : "To erase: " + count(plan.versions(), "old version") + " of " + count(plan.files(), "file")
-                                + ", " + (plan.bytes() < 1024 ? count(plan.bytes(), "byte") : Table.size(plan.bytes()))
+                        : "To erase: " + Words.plainCount(plan.versions(), "old version", "old versions") + " of "
+                                + Words.plainCount(plan.files(), "file", "files")
+                                + ", " + Words.bytes(plan.bytes())
                                 + " in all.");
         plan.some().forEach(one -> lines.add("  " + one));
         if (plan.files() > plan.some().size() && plan.some().size() == ErasurePlan.SOME_MAX) {
             lines.add("  and more");
         }
         if (plan.current() > 0) {
-            lines.add(count(plan.current(), "current file") + (plan.current() == 1 ? " is kept." : " are kept.")
-                    + " To erase a current version, change or delete its file first.");
+            lines.add(Words.plainCount(plan.current(), "current file is", "current files are")
+                    + " kept. To erase a current version, change or delete its file first.");
         }
         if (!plan.shared().isEmpty()) {
             lines.add(
@@ -184,9 +181,5 @@ public final class EraseCommand extends PathCommand {
             plan.otherReleases().forEach(one -> lines.add("  " + one));
         }
         return String.join("\n", lines);
-    }
-
-    private static String count(long number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
     }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.cli.files;
 
+import dev.lockstep.base.text.Words;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ChangeStream;
@@ -26,9 +27,7 @@ public final class JournalCommand extends PathCommand {
             List.of("created", "edited", "moved", "attributes", "conflict", "deleted", "forgotten", "erased");
 
     private static final int PAGE = 1_000;
-    /// The deletions of a directory and of its files are shown as one row. This is the number of preceding rows
-    /// that are searched for the deleted directory. Several rows are searched because several directories may
-    /// have been deleted concurrently.
+    /// How many rows are searched for a deleted directory, because several may have been deleted concurrently.
     private static final int JOINED_MAX = 10;
 
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
@@ -65,6 +64,9 @@ public final class JournalCommand extends PathCommand {
     @Option(names = "--json", description = "Print one JSON object for each change.")
     private boolean isJson;
 
+    @Option(names = "--long", description = "Show the user and mark rewinds even if the output is not a terminal.")
+    private boolean isLong;
+
     @Override
     protected int execute() throws IOException, InterruptedException {
         ApiClient client = api.connect();
@@ -92,7 +94,7 @@ public final class JournalCommand extends PathCommand {
     }
 
     private void print(List<Row> rows) {
-        if (isJson || !Screen.OUT.isTerminal()) {
+        if (isJson || !(isLong || Screen.OUT.isTerminal())) {
             rows.forEach(row ->
                     System.out.println(isJson ? row.json.toString() : WatchCommand.text(row.change) + row.more()));
             return;
@@ -107,7 +109,7 @@ public final class JournalCommand extends PathCommand {
                     change.node(),
                     Objects.toString(change.who(), ""),
                     new Table.Cell(kind, Screen.Colour.ofChange(kind)),
-                    WatchCommand.paths(change) + row.more());
+                    WatchCommand.paths(change) + row.more() + (change.rewind() ? "  (by a rewind)" : ""));
         }
         System.out.print(table);
     }
@@ -127,8 +129,6 @@ public final class JournalCommand extends PathCommand {
         rows.add(row);
     }
 
-    /// One row of the output: either a single change, or the deletion of a directory together with everything in
-    /// it.
     private static final class Row {
         private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
 
@@ -170,7 +170,7 @@ public final class JournalCommand extends PathCommand {
         }
 
         private String more() {
-            return files == 0 ? "" : "  (and " + files + (files == 1 ? " file)" : " files)");
+            return files == 0 ? "" : "  (and " + Words.plainCount(files, "file", "files") + ")";
         }
     }
 }

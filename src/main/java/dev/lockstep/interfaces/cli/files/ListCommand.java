@@ -9,8 +9,6 @@ import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.Screen;
 import dev.lockstep.interfaces.cli.text.Table;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +18,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "ls", description = "List the committed contents of a directory.")
 public final class ListCommand extends PathCommand {
-
-    /// The maximum number of entries that a node returns in one response.
-    private static final int PAGE = 10_000;
 
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
     private String path = "";
@@ -64,7 +59,7 @@ public final class ListCommand extends PathCommand {
             }
             Listing listing = response.as(Listing.class);
             List<Listing.ListedEntry> entries = listing.entries();
-            boolean isLast = isJson || listing.isWhole() || entries.size() < PAGE;
+            boolean isLast = isJson || listing.isWhole() || entries.size() < ApiClient.LIST_PAGE;
             System.out.println(
                     isJson
                             ? response.text()
@@ -74,7 +69,9 @@ public final class ListCommand extends PathCommand {
             if (isLast) {
                 return ExitCode.OK;
             }
-            after = "&after=" + URLEncoder.encode(entries.get(PAGE - 1).name(), StandardCharsets.UTF_8);
+            after = "&after="
+                    + PathArgument.parameter(
+                            entries.get(ApiClient.LIST_PAGE - 1).name());
         }
     }
 

@@ -75,7 +75,6 @@ public final class MarkCommand extends ApiCommand {
         }
     }
 
-    /// Waits until all changes in the node's folder are committed, and returns a log index that includes them.
     private static String now(ApiClient client) throws IOException {
         ApiClient.Answer answer =
                 client.post("/v1/sync", new RequestBodies.Timed(TIMEOUT.toMillis()), TIMEOUT.plusSeconds(5));
@@ -91,9 +90,6 @@ public final class MarkCommand extends ApiCommand {
 
     private String index(ApiClient client) throws IOException {
         ApiClient.Answer answer = client.get("/v1/list?at=" + Moment.of(at, client));
-        if (answer.statusCode() != 200) {
-            throw new IOException(answer.refusal().getMessage());
-        }
-        return Long.toString(answer.as(Listing.class).index());
+        return Long.toString(answer.orFail().as(Listing.class).index());
     }
 }

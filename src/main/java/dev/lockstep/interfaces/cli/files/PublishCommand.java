@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.cli.files;
 
+import dev.lockstep.base.text.Words;
 import dev.lockstep.history.verify.SyncReport;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.ApiCommand;
@@ -89,8 +90,7 @@ public final class PublishCommand extends ApiCommand {
             }
             release = made.release();
             LogFormat.tell("copied " + paths[0].toRealPath());
-            System.out.println(
-                    folder.relativize(release) + ": " + made.files() + (made.files() == 1 ? " file" : " files"));
+            System.out.println(folder.relativize(release) + ": " + Words.plainCount(made.files(), "file", "files"));
         }
         if (releases.isDirectory()) {
             // A real directory is about to be replaced with a symlink to the release. Wait until all servers
@@ -102,16 +102,14 @@ public final class PublishCommand extends ApiCommand {
         System.out.println(folder.relativize(releases.link()) + " -> " + folder.relativize(release));
     }
 
-    /// Waits until the servers that respond have switched to the release, and lists the servers that were
-    /// skipped.
     private static int follow(ApiClient client, String path) throws IOException {
         SyncReport report = client.sync(ANSWER_MAX).as(SyncReport.class);
         for (String server : report.absent()) {
-            System.err.println("lockstep: " + server + " does not answer. That server will switch to the release after"
-                    + " receiving all files");
+            LogFormat.tell(
+                    server + " does not answer. That server will switch to the release after" + " receiving all files");
         }
         for (String server : report.joining()) {
-            System.err.println("lockstep: " + server + " is still joining the cluster. That server will switch to the"
+            LogFormat.tell(server + " is still joining the cluster. That server will switch to the"
                     + " release after receiving all files");
         }
         if (report.done()) {
@@ -119,7 +117,7 @@ public final class PublishCommand extends ApiCommand {
                     + (report.joining().isEmpty() ? "" : ", except " + String.join(", ", report.joining())));
             return ExitCode.OK;
         }
-        System.err.println("lockstep: some servers do not have all files yet. Each server will point " + path
+        LogFormat.tell("some servers do not have all files yet. Each server will point " + path
                 + " to the release after receiving all files");
         return ExitCode.NOT_IN_TIME;
     }

@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.cli.files;
 
 import dev.lockstep.base.model.naming.ReleasePaths;
+import dev.lockstep.disk.state.DurableFiles;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -38,13 +39,6 @@ record Releases(Path link, InstantSource clock) {
     /// @param files the number of files in the release, not counting directories
     record Made(Path release, long files) {}
 
-    /// Signals that a release cannot be published because of a problem that the user can fix.
-    static final class Refused extends IOException {
-        Refused(String message) {
-            super(message);
-        }
-    }
-
     boolean isDirectory() {
         return Files.isDirectory(link, LinkOption.NOFOLLOW_LINKS);
     }
@@ -56,17 +50,17 @@ record Releases(Path link, InstantSource clock) {
     /// Copies a directory into a new release. If copying fails, the partial copy is removed.
     Made copy(Path from) throws IOException, InterruptedException {
         if (!Files.isDirectory(from)) {
-            throw new Refused(from + " is not a directory");
+            throw new IOException(from + " is not a directory");
         }
         if (Files.isRegularFile(link, LinkOption.NOFOLLOW_LINKS)) {
-            throw new Refused(
+            throw new IOException(
                     link + " is a regular file. Specify a symlink, a directory or a path that does not exist yet");
         }
         Files.createDirectories(directory());
         // `cp -a` would copy a symlink instead of the directory that it points to.
         Path source = from.toRealPath();
         if (directory().toRealPath().startsWith(source)) {
-            throw new Refused(link + " is inside " + from + ": a release cannot contain itself");
+            throw new IOException(link + " is inside " + from + ": a release cannot contain itself");
         }
         Path release = free(next());
         try {
@@ -74,7 +68,7 @@ record Releases(Path link, InstantSource clock) {
             run("cp", "-a", "--reflink=auto", "-T", "--", source.toString(), release.toString());
             return new Made(release, compare(source, release));
         } catch (IOException | InterruptedException failed) {
-            remove(release);
+            DurableFiles.removeTree(release);
             throw failed;
         }
     }
@@ -82,7 +76,7 @@ record Releases(Path link, InstantSource clock) {
     private static void run(String... command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).inheritIO().start();
         if (process.waitFor() != 0) {
-            throw new Refused("the release could not be copied; nothing was published");
+            throw new IOException("the release could not be copied; nothing was published");
         }
     }
 
@@ -98,7 +92,6 @@ record Releases(Path link, InstantSource clock) {
         return last.isBefore(now) ? now : last.plusSeconds(1);
     }
 
-    /// Parses the time in the name of a release. Returns null if the name is not a time.
     private static @Nullable Instant time(Path release) {
         String name = String.valueOf(release.getFileName());
         try {
@@ -117,9 +110,7 @@ record Releases(Path link, InstantSource clock) {
         return path;
     }
 
-    /// Compares the copy with the original directory, and returns the number of files.
-    ///
-    /// @throws Refused if a program changed the original while it was being copied
+    /// Returns the number of files, or throws if a program changed the original while it was being copied.
     private static long compare(Path from, Path copy) throws IOException {
         long[] files = {0};
         Files.walkFileTree(from, new SimpleFileVisitor<>() {
@@ -128,7 +119,7 @@ record Releases(Path link, InstantSource clock) {
                 Path copied = copy.resolve(from.relativize(file));
                 files[0]++;
                 if (!Files.exists(copied, LinkOption.NOFOLLOW_LINKS) || isOther(now, copied)) {
-                    throw new Refused(file + " changed while it was being copied; nothing was published");
+                    throw new IOException(file + " changed while it was being copied; nothing was published");
                 }
                 return FileVisitResult.CONTINUE;
             }
@@ -149,8 +140,7 @@ record Releases(Path link, InstantSource clock) {
         Files.deleteIfExists(next);
         Files.createSymbolicLink(next, link.resolveSibling("").relativize(release));
         if (isDirectory()) {
-            // Name the old directory so that it sorts before the new release, even if its modification time is
-            // later.
+            // The old directory must sort before the new release, even if its modification time is later.
             Instant changed = Files.getLastModifiedTime(link).toInstant();
             Instant published = time(release);
             Instant until = published != null && changed.isAfter(published) ? published : changed;
@@ -164,7 +154,7 @@ record Releases(Path link, InstantSource clock) {
         List<Path> all = all();
         int at = current == null ? -1 : all.indexOf(current);
         if (at < 1) {
-            throw new Refused(
+            throw new IOException(
                     "cannot roll back " + link + ": there is no release before the current one in " + directory());
         }
         return all.get(at - 1);
@@ -197,19 +187,8 @@ record Releases(Path link, InstantSource clock) {
         all.removeIf(directory -> time(directory) == null);
         List<Path> oldest = all.subList(0, Math.max(0, all.size() - count + 1));
         for (Path old : oldest) {
-            remove(old);
+            DurableFiles.removeTree(old);
         }
         return oldest;
-    }
-
-    private static void remove(Path directory) throws IOException {
-        if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-        try (Stream<Path> below = Files.walk(directory)) {
-            for (Path path : below.toList().reversed()) {
-                Files.delete(path);
-            }
-        }
     }
 }

@@ -3,16 +3,14 @@ package dev.lockstep.interfaces.cli.files;
 import dev.lockstep.history.query.NameSearch;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiCommand;
+import dev.lockstep.interfaces.cli.client.JsonCommand;
 import dev.lockstep.interfaces.cli.client.Moment;
+import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.cli.text.Screen.Colour;
 import dev.lockstep.interfaces.cli.text.Table;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +22,7 @@ import picocli.CommandLine.Parameters;
         name = "search",
         description = "Find files and directories, including deleted ones, by parts of their paths. The best matches"
                 + " are listed first. The search ignores case and accents. The exit status is 5 if nothing is found.")
-public final class SearchCommand extends ApiCommand {
+public final class SearchCommand extends JsonCommand {
     private static final int COUNT_MAX = 999;
 
     @Parameters(
@@ -40,15 +38,12 @@ public final class SearchCommand extends ApiCommand {
             description = "Number of results, up to " + COUNT_MAX + " (default: ${DEFAULT-VALUE}).")
     private int count = 50;
 
-    @Option(names = "--json", description = "Print the API's JSON.")
-    private boolean isJson;
-
     @Override
     protected int execute() throws IOException, InterruptedException {
         int limit = Math.clamp(count, 1, COUNT_MAX);
         ApiClient client = api.connect();
         ApiClient.Answer answer = client.get("/v1/search?limit=" + (isJson ? limit : limit + 1) + "&q="
-                + URLEncoder.encode(String.join(" ", words), StandardCharsets.UTF_8));
+                + PathArgument.parameter(String.join(" ", words)));
         List<NameSearch.Found> found = answer.as(Responses.Hits.class).found();
         System.out.print(isJson ? answer.text() + "\n" : text(found.subList(0, Math.min(limit, found.size()))));
         if (found.isEmpty() || found.size() > limit) {
@@ -64,9 +59,8 @@ public final class SearchCommand extends ApiCommand {
         Table table = new Table(1);
         for (NameSearch.Found one : found) {
             boolean isDirectory = one.type().equals("directory");
-            long millis = one.time();
             table.add(
-                    millis == 0 ? "-" : Moment.local(Instant.ofEpochMilli(millis)),
+                    Moment.local(one.time()),
                     one.isDeleted()
                             ? new Table.Cell("deleted", Colour.RED)
                             : isDirectory ? "-" : Table.size(Objects.requireNonNullElse(one.size(), 0L)),

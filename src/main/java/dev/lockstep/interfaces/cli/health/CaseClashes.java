@@ -1,5 +1,7 @@
 package dev.lockstep.interfaces.cli.health;
 
+import dev.lockstep.base.model.Name;
+import dev.lockstep.interfaces.node.status.FindingCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,8 +16,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds names in one directory that differ only in upper and lower case. Linux treats them as different files, but
-/// a Windows or macOS client can open only one of them.
+/// Finds names in one directory that differ only in case or in Unicode normalization (NFC and NFD). Linux treats
+/// them as different files, but they look the same, and a Windows or macOS client may open only one of them.
 final class CaseClashes {
     private static final int SHOWN_MAX = 20;
     private static final int VISITED_MAX = 1_000_000;
@@ -31,7 +33,7 @@ final class CaseClashes {
             for (Path entry : entries(directories.pop())) {
                 visited++;
                 String name = String.valueOf(entry.getFileName());
-                Path other = byName.putIfAbsent(folded(name), entry);
+                Path other = byName.putIfAbsent(Name.folded(name), entry);
                 // Two names that are not valid text may be decoded to the same string.
                 if (other != null && !name.equals(String.valueOf(other.getFileName()))) {
                     clashes.add(folder.relativize(other) + " and " + folder.relativize(entry));
@@ -43,8 +45,9 @@ final class CaseClashes {
         }
         if (!clashes.isEmpty()) {
             String shown = clashes.stream().sorted().limit(SHOWN_MAX).collect(Collectors.joining("; "));
-            findings.warning(
-                    "these names differ only in case: " + shown
+            findings.add(
+                    FindingCode.SIMILAR_NAMES,
+                    "these names differ only in case or Unicode normalization: " + shown
                             + (clashes.size() > SHOWN_MAX
                                     ? "; and " + (clashes.size() - SHOWN_MAX) + " more pairs"
                                     : ""),
@@ -59,12 +62,5 @@ final class CaseClashes {
             // FolderCheck reports unreadable directories.
             return List.of();
         }
-    }
-
-    /// Converts each character separately, as Windows does. `String.toUpperCase` would equate `ß` with `SS`.
-    private static String folded(String name) {
-        StringBuilder folded = new StringBuilder();
-        name.codePoints().map(Character::toUpperCase).forEach(folded::appendCodePoint);
-        return folded.toString();
     }
 }

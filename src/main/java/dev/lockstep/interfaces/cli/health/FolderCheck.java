@@ -1,8 +1,10 @@
 package dev.lockstep.interfaces.cli.health;
 
+import dev.lockstep.base.text.Words;
 import dev.lockstep.interfaces.cli.config.InstalledService;
 import dev.lockstep.interfaces.cli.text.ShellWord;
 import dev.lockstep.interfaces.node.checks.FolderProbe;
+import dev.lockstep.interfaces.node.status.FindingCode;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -17,8 +19,8 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /// Checks a directory's permissions and free space. Also looks for databases and Git repositories, which are
@@ -35,7 +37,10 @@ final class FolderCheck {
     static void run(Path folder, Findings findings) {
         String user = System.getProperty("user.name");
         if (Files.notExists(folder) || Files.isRegularFile(folder)) {
-            findings.problem("there is no directory " + folder, "create the directory, or mount its disk");
+            findings.add(
+                    FindingCode.FOLDER_UNUSABLE,
+                    "there is no directory " + folder,
+                    "create the directory, or mount its disk");
             return;
         }
         if (!Files.isReadable(folder) || !Files.isExecutable(folder)) {
@@ -49,8 +54,10 @@ final class FolderCheck {
             unsuitable(folder, findings);
             CaseClashes.run(folder, findings);
         } catch (IOException failed) {
-            findings.problem(
-                    folder + " cannot be read: " + failed.getMessage(), "check the kernel log for disk errors: dmesg");
+            findings.add(
+                    FindingCode.FOLDER_UNUSABLE,
+                    folder + " cannot be read: " + failed.getMessage(),
+                    "check the kernel log for disk errors: dmesg");
         }
     }
 
@@ -59,7 +66,8 @@ final class FolderCheck {
     private static void files(Path folder, String user, Findings findings) {
         try {
             if (!FolderProbe.replacesAtomically(folder)) {
-                findings.warning(
+                findings.add(
+                        FindingCode.SETUP_DOUBTFUL,
                         "the file system of " + folder + " cannot swap two files atomically",
                         "on this file system, a file disappears briefly when an update from another node replaces it."
                                 + " To avoid this, use ext4, xfs or btrfs");
@@ -68,11 +76,15 @@ final class FolderCheck {
             if (refusal == null) {
                 findings.good(folder + " can be read and written");
             } else {
-                findings.problem("the service cannot write to " + folder + ": " + refusal, InstalledService.LIMITS);
+                findings.add(
+                        FindingCode.FOLDER_UNUSABLE,
+                        "the service cannot write to " + folder + ": " + refusal,
+                        InstalledService.LIMITS);
             }
         } catch (IOException refused) {
             if (user.equals("root")) {
-                findings.problem(
+                findings.add(
+                        FindingCode.FOLDER_UNUSABLE,
                         folder + " cannot be written: " + refused.getMessage(),
                         "check whether its disk is mounted read-only: findmnt -T " + folder);
             } else {
@@ -85,9 +97,12 @@ final class FolderCheck {
     private static void freeSpace(Path folder, Findings findings) throws IOException {
         FileStore disk = Files.getFileStore(folder);
         long free = disk.getUsableSpace();
-        String size = free < 1L << 30 ? (free >> 20) + " MB" : (free >> 30) + " GB";
+        String size = Words.bytes(free);
         if (NodeStatus.isNearlyFull(disk.getTotalSpace(), free)) {
-            findings.problem("only " + size + " are free at " + folder, "free up disk space on " + disk);
+            findings.add(
+                    FindingCode.DISK_NEARLY_FULL,
+                    "only " + size + " are free at " + folder,
+                    "free up disk space on " + disk);
         } else {
             findings.good(size + " are free at " + folder);
         }
@@ -99,7 +114,8 @@ final class FolderCheck {
     private static void openVolumes(Path volumes, Findings findings) throws IOException {
         if (Files.isDirectory(volumes.resolve(".records"))
                 && Files.getPosixFilePermissions(volumes).contains(PosixFilePermission.OTHERS_EXECUTE)) {
-            findings.warning(
+            findings.add(
+                    FindingCode.SETUP_DOUBTFUL,
                     "every user of this machine can reach the container volumes in " + volumes,
                     "unless programs on the host need them, run this on one server: sudo chmod 700 "
                             + ShellWord.of(volumes.toString()));
@@ -113,7 +129,7 @@ final class FolderCheck {
     }
 
     private static void unsuitable(Path folder, Findings findings) throws IOException {
-        Map<String, String> found = new TreeMap<>();
+        Set<Path> databases = new TreeSet<>();
         int[] visited = {0};
         List<Path> denied = new ArrayList<>();
         Files.walkFileTree(folder, EnumSet.noneOf(FileVisitOption.class), DEPTH_MAX, new SimpleFileVisitor<>() {
@@ -124,7 +140,8 @@ final class FolderCheck {
                     return FileVisitResult.SKIP_SUBTREE;
                 }
                 if (name.equals(".git")) {
-                    found.putIfAbsent(
+                    findings.add(
+                            FindingCode.GIT_REPOSITORY,
                             "found a git repository: " + directory,
                             "a git repository is safe only if you commit on a single server. Otherwise, push to a bare"
                                     + " repository outside the folder");
@@ -136,10 +153,7 @@ final class FolderCheck {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 if (DATABASE.matcher(String.valueOf(file.getFileName())).matches() && !isBesideSqlite(file)) {
-                    found.putIfAbsent(
-                            "found files of a running database: " + file.getParent(),
-                            "move the database out of the folder, and use the database's built-in replication."
-                                    + " Database dumps are safe to keep in the folder");
+                    databases.add(file.resolveSibling(""));
                 }
                 return ++visited[0] < VISITED_MAX ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
             }
@@ -152,7 +166,12 @@ final class FolderCheck {
                 return FileVisitResult.CONTINUE;
             }
         });
-        found.forEach(findings::warning);
+        databases.stream()
+                .filter(one -> databases.stream().filter(one::startsWith).count() == 1)
+                .forEach(one -> findings.add(
+                        FindingCode.DATABASE_UNPROTECTED,
+                        "found files of a running database: " + one,
+                        "move it out of the folder, and use its own replication or dumps"));
         if (!denied.isEmpty()) {
             findings.unseen("user " + System.getProperty("user.name") + " may not read "
                     + (denied.size() == 1 ? "" : denied.size() + " directories, such as ") + denied.getFirst());

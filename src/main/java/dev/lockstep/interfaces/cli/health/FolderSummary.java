@@ -4,6 +4,7 @@ import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.config.FolderSwitch;
 import dev.lockstep.interfaces.cli.config.Folders;
 import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.node.status.Finding;
 import dev.lockstep.interfaces.overview.ClusterView;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,13 +29,13 @@ public record FolderSummary(Path folder, String state, int code, String text) {
         }
     }
 
-    /// Returns the headline of `lockstep status`, followed by the name and the problem of each node that has a
-    /// non-urgent problem. The headline alone would omit some problems, such as a failing hook.
+    /// Returns the headline of `lockstep status`, followed by the other findings that need action.
     private static String text(ClusterView cluster) {
         return cluster.verdict().title()
-                + cluster.nodes().stream()
-                        .filter(node -> node.tone().equals("later"))
-                        .map(node -> " " + node.node() + ": " + node.why() + ".")
+                + cluster.findings().stream()
+                        .skip(1)
+                        .filter(Finding::needsAction)
+                        .map(one -> " " + one.title())
                         .collect(Collectors.joining());
     }
 }

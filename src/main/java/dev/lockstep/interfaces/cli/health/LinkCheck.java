@@ -2,6 +2,7 @@ package dev.lockstep.interfaces.cli.health;
 
 import dev.lockstep.cluster.members.survey.LinkMeasurement;
 import dev.lockstep.interfaces.cli.text.Table;
+import dev.lockstep.interfaces.node.status.FindingCode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -10,14 +11,14 @@ import java.util.Objects;
 final class LinkCheck {
     private LinkCheck() {}
 
-    /// Reports the result for each link. A member that does not respond at all is skipped, because
-    /// `lockstep doctor` already reports unreachable members separately.
+    /// Skips a member that does not respond at all, because `lockstep doctor` reports it separately.
     static void run(List<LinkMeasurement> lines, Findings findings) {
         for (LinkMeasurement line : lines) {
             String name = "the link to " + line.node();
             switch (line.passes()) {
                 case "small" ->
-                    findings.problem(
+                    findings.add(
+                            FindingCode.LINK_DROPS_PACKETS,
                             name + " delivers small packets but drops large packets",
                             "lower the MTU of the tunnel or interface that the link uses: ip link set dev"
                                     + " NAME mtu 1280");

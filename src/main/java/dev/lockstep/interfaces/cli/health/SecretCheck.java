@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.cli.health;
 
 import dev.lockstep.cluster.members.setup.Secret;
+import dev.lockstep.interfaces.node.status.FindingCode;
 import java.io.IOException;
 import java.nio.file.Files;
 
@@ -14,10 +15,11 @@ final class SecretCheck {
             findings.unseen("user " + System.getProperty("user.name") + " may not read " + file);
             return;
         }
-        secret.problem().ifPresent(problem -> findings.warning(problem, "see docs/up.md"));
+        secret.problem().ifPresent(problem -> findings.add(FindingCode.SETUP_DOUBTFUL, problem, "see docs/up.md"));
         try {
             for (String doubt : secret.doubts()) {
-                findings.warning(
+                findings.add(
+                        FindingCode.SETUP_DOUBTFUL,
                         file + ": " + doubt,
                         "put each comment on its own line, starting with \"# \"; generate a secret with `openssl"
                                 + " rand -hex 32`");

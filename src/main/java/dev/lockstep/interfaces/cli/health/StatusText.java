@@ -1,13 +1,17 @@
 package dev.lockstep.interfaces.cli.health;
 
 import dev.lockstep.base.model.Build;
+import dev.lockstep.base.text.Words;
 import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.history.verify.SelfCheck;
 import dev.lockstep.interfaces.cli.client.Moment;
 import dev.lockstep.interfaces.cli.text.Screen;
+import dev.lockstep.interfaces.cli.text.ShellWord;
 import dev.lockstep.interfaces.cli.text.Table;
+import dev.lockstep.interfaces.node.status.Finding.Advice;
 import dev.lockstep.interfaces.node.status.LoosePlace;
 import dev.lockstep.interfaces.node.status.NodeStatus;
+import dev.lockstep.interfaces.node.status.UndoneStatus;
 import dev.lockstep.interfaces.overview.ClusterHistory;
 import dev.lockstep.interfaces.overview.ClusterView;
 import dev.lockstep.interfaces.overview.LargeTransfer;
@@ -69,7 +73,7 @@ final class StatusText {
                 .append('\n');
         append(text, "", verdict.text());
         int number = 0;
-        for (Verdict.Advice step : verdict.steps()) {
+        for (Advice step : verdict.steps()) {
             append(text, "  " + ++number + ". ", step.text());
             if (step.command() != null) {
                 text.append("       ").append(step.command()).append('\n');
@@ -158,7 +162,7 @@ final class StatusText {
         String file = Objects.toString(transfer.path(), "a file");
         for (LargeTransfer.Share share : transfer.to()) {
             String progress = "%s from %s, %d %% of %s"
-                    .formatted(file, transfer.from(), 100 * share.bytes() / Math.max(1, bytes), Table.size(bytes));
+                    .formatted(file, transfer.from(), 100 * share.bytes() / Math.max(1, bytes), Words.bytes(bytes));
             if (share.secondsLeft() != null && share.bytesPerSecond() != null) {
                 long seconds = share.secondsLeft();
                 progress += " at " + Table.rate(share.bytesPerSecond()) + ", "
@@ -186,11 +190,7 @@ final class StatusText {
 
     private static void appendFaults(StringBuilder text, String node, NodeStatus status) {
         for (LoosePlace place : status.loosePlaces()) {
-            line(
-                    text,
-                    node,
-                    "loose place",
-                    StatusCheck.looseness(place) + "; to fix it, run: " + StatusCheck.repairCommand(place));
+            line(text, node, "loose place", describe(place));
         }
         if (status.noLeases() != null) {
             line(text, node, "warning", status.noLeases());
@@ -208,16 +208,37 @@ final class StatusText {
         problems(text, node, "not committed", status.hasQuorum() ? status.changing() : List.of());
         problems(text, node, "not supported", status.unsupported());
         problems(text, node, "warning", status.databases().warnings());
+        problems(text, node, "warning", status.droppedBits());
         String owners = status.ownersUnset();
         if (!owners.isEmpty()) {
             line(text, node, "owner", owners + " (docs/owner.md)");
         }
-        new UndoneText(status.undone()).lines().forEach(one -> line(text, node, "undone", one));
+        appendUndone(text, node, status.undone());
         appendCheck(text, node, status.selfCheck());
     }
 
-    /// Returns one line for each path with an uncommitted local change. Paths with a known reason for the delay
-    /// come first.
+    static String describe(LoosePlace place) {
+        return place.directory() + " is not replicated: " + place.reason() + "; to fix it, run: sudo lockstep place "
+                + ShellWord.of(place.directory());
+    }
+
+    private static void appendUndone(StringBuilder text, String node, UndoneStatus undone) {
+        if (undone.changes() > 0) {
+            line(text, node, "undone", undone.changesText());
+        }
+        if (undone.files() > 0) {
+            line(text, node, "undone", undone.copiesText());
+        }
+        if (undone.unsent() > 0) {
+            String versions = Words.plainCount(undone.unsent(), "version is", "versions are");
+            line(text, node, "undone", versions + " not in the history yet");
+        }
+        if (undone.isLarge()) {
+            line(text, node, "undone", "WARNING: the copies of reverted files use a lot of disk space");
+        }
+    }
+
+    /// Returns one line for each path with an uncommitted change. Paths with a known reason come first.
     private static List<String> pending(NodeStatus status) {
         Map<String, String> lines = new LinkedHashMap<>();
         status.waiting().forEach(one -> lines.put(one.path(), one.path() + " " + one.reason()));
@@ -225,8 +246,7 @@ final class StatusText {
         return List.copyOf(lines.values());
     }
 
-    /// Appends the result of the node's background integrity check. Appends nothing if the check has found no
-    /// damage.
+    /// Appends nothing if the node's self-check has found no damage.
     private static void appendCheck(StringBuilder text, String node, SelfCheck.State check) {
         long repaired = check.repaired();
         int left = check.differences().size();

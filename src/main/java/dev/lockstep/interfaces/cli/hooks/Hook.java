@@ -25,7 +25,7 @@ import org.tomlj.TomlArray;
 import org.tomlj.TomlParseResult;
 import org.tomlj.TomlTable;
 
-/// A command that this server runs after files have changed.
+/// A command that this server runs after files have changed, or when the cluster's health has changed.
 ///
 /// @param folder the folder whose changes trigger the hook; null for the default folder, usually the first folder
 ///     of the server
@@ -34,6 +34,7 @@ import org.tomlj.TomlTable;
 /// @param isAtStart whether to run the command once when the hook is new, without waiting for a change
 /// @param timeout   the time after which the command is killed
 /// @param servers   on which servers the command runs
+/// @param healthDelay how long a change of health must last to trigger the hook; null if files trigger it
 public record Hook(
         String name,
         @Nullable Path folder,
@@ -41,20 +42,21 @@ public record Hook(
         String run,
         boolean isAtStart,
         Duration timeout,
-        Servers servers) {
+        Servers servers,
+        @Nullable Duration healthDelay) {
     public static final Path FILE = Path.of("/etc/lockstep/hooks.toml");
     public static final Duration USUAL_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
-    private static final Set<String> KEYS = Set.of("folder", "paths", "run", "at-start", "timeout", "servers");
+    private static final List<String> KEYS = List.of("folder", "paths", "run", "at-start", "timeout", "servers", "on");
+    private static final List<String> HEALTH_KEYS = List.of("folder", "run", "timeout", "on", "delay");
     private static final Set<String> YES = Set.of("true", "yes", "on", "1");
 
     public enum Servers {
         ALL,
         /// Every server runs the command, under a cluster lock.
         ONE_AT_A_TIME,
-        /// The first server that gets the lock runs the command. The others skip the changes that it has
-        /// handled.
+        /// The first server that gets the lock runs the command, and the others skip those changes.
         ONE
     }
 
@@ -63,7 +65,7 @@ public record Hook(
     }
 
     public Hook(String name, List<String> paths, String run, boolean isAtStart, Duration timeout) {
-        this(name, null, paths, run, isAtStart, timeout, Servers.ALL);
+        this(name, null, paths, run, isAtStart, timeout, Servers.ALL, null);
     }
 
     /// Reads the hooks from a file. The file must be writable only by root or by the current user.
@@ -122,10 +124,16 @@ public record Hook(
         if (!NAME.matcher(name).matches()) {
             throw new InvalidConfiguration(where + "a hook name must consist of 1 to 64 letters, digits, - and _");
         }
+        String trigger = word(table.get("on"), "files");
+        boolean isHealth = trigger.equals("health");
+        if (!isHealth && !trigger.equals("files")) {
+            throw new InvalidConfiguration(where + "on must be \"files\" or \"health\", not " + trigger);
+        }
+        List<String> keys = isHealth ? HEALTH_KEYS : KEYS;
         for (String key : table.keySet()) {
-            if (!KEYS.contains(key)) {
-                throw new InvalidConfiguration(where + "no such key: " + key
-                        + "; the valid keys are folder, paths, run, at-start, timeout, servers");
+            if (!keys.contains(key)) {
+                throw new InvalidConfiguration(
+                        where + "no such key: " + key + "; the valid keys are " + String.join(", ", keys));
             }
         }
         if (!(table.get("run") instanceof String run) || run.isBlank()) {
@@ -150,7 +158,8 @@ public record Hook(
                     run,
                     parseAtStart(table.get("at-start"), warn),
                     timeout(table.get("timeout"), warn),
-                    servers(table.get("servers")));
+                    servers(table.get("servers")),
+                    isHealth ? Duration.ofSeconds(Amount.seconds(word(table.get("delay"), "1m"), 1)) : null);
         } catch (IllegalArgumentException malformed) {
             throw new InvalidConfiguration(where + malformed.getMessage());
         }
@@ -169,10 +178,14 @@ public record Hook(
                 : Path.of(SavedText.withOrdinarySpaces(value.toString()).strip());
     }
 
-    private static Servers servers(@Nullable Object value) {
-        return switch (SavedText.withOrdinarySpaces(Objects.toString(value, "all"))
+    private static String word(@Nullable Object value, String usual) {
+        return SavedText.withOrdinarySpaces(Objects.toString(value, usual))
                 .strip()
-                .toLowerCase(Locale.ROOT)) {
+                .toLowerCase(Locale.ROOT);
+    }
+
+    private static Servers servers(@Nullable Object value) {
+        return switch (word(value, "all")) {
             case "all" -> Servers.ALL;
             case "one-at-a-time" -> Servers.ONE_AT_A_TIME;
             case "one" -> Servers.ONE;

@@ -62,25 +62,22 @@ public final class HookCommand {
         Path lines = Files.createTempFile("lockstep-" + hook.name(), ".json");
         try {
             Files.write(lines, changes.stream().map(JsonNode::toString).toList());
-            return run(hook, folder, index, lines, isAll);
+            ProcessBuilder builder = new ProcessBuilder().directory(folder.toFile());
+            builder.environment().put("LOCKSTEP_INDEX", index);
+            builder.environment().put("LOCKSTEP_FOLDER", folder.toString());
+            builder.environment().put("LOCKSTEP_CHANGES", lines.toString());
+            if (isAll) {
+                builder.environment().put("LOCKSTEP_ALL", "1");
+            }
+            return run(hook, builder);
         } finally {
             Files.deleteIfExists(lines);
         }
     }
 
-    private Ending run(Hook hook, Path folder, String index, Path lines, boolean isAll)
-            throws IOException, InterruptedException {
+    Ending run(Hook hook, ProcessBuilder builder) throws IOException, InterruptedException {
         long begunNanos = System.nanoTime();
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", hook.run())
-                .directory(folder.toFile())
-                .redirectErrorStream(true);
-        builder.environment().put("LOCKSTEP_INDEX", index);
-        builder.environment().put("LOCKSTEP_FOLDER", folder.toString());
-        builder.environment().put("LOCKSTEP_CHANGES", lines.toString());
-        if (isAll) {
-            builder.environment().put("LOCKSTEP_ALL", "1");
-        }
-        Process process = starter.start(builder);
+        Process process = starter.start(builder.command("sh", "-c", hook.run()).redirectErrorStream(true));
         process.getOutputStream().close();
         // Read the output on a separate thread, because background processes of the command may keep the pipe
         // open after the command has exited.

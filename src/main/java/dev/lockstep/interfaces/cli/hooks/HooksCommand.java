@@ -9,6 +9,7 @@ import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.config.Folders;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.node.status.NodeStatus;
+import dev.lockstep.interfaces.overview.ClusterView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,11 +25,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,7 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 @Command(
         name = "hooks",
-        description = "Show the commands (hooks) that this server runs after files change, and their last"
+        description = "Show the commands (hooks) that this server runs after files or health change, and their last"
                 + " results. Hooks are defined in /etc/lockstep/hooks.toml, and the lockstep-hooks service runs them.")
 public final class HooksCommand implements Callable<Integer> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("MM-dd HH:mm:ss", Locale.ROOT);
@@ -50,7 +54,10 @@ public final class HooksCommand implements Callable<Integer> {
     @Mixin
     private ApiOptions api = new ApiOptions();
 
-    @Parameters(paramLabel = "run", arity = "0..1", description = "Run the hooks until this command is stopped.")
+    @Parameters(
+            paramLabel = "run",
+            arity = "0..1",
+            description = "`run` runs the hooks until this command is stopped. `test` sends a test notification.")
     private @Nullable String action;
 
     @Option(names = "--file", description = "File that defines the hooks (default: /etc/lockstep/hooks.toml).")
@@ -66,15 +73,18 @@ public final class HooksCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (action != null && !action.equals("run")) {
-            System.err.println(
-                    "lockstep: unknown argument: " + action + "; use `lockstep hooks` or `lockstep hooks run`");
+        if (action != null && !action.equals("run") && !action.equals("test")) {
+            System.err.println("lockstep: unknown argument: " + action
+                    + "; use `lockstep hooks`, `lockstep hooks run` or `lockstep hooks test`");
             return ExitCode.WRONG_USAGE;
         }
         try {
             List<Hook> hooks = Hook.read(file, mounted(), line -> System.err.println("lockstep: warning: " + line));
-            Map<ApiClient.Connection, List<Hook>> byNode = byNode(hooks);
-            return action == null ? show(hooks) : run(byNode);
+            Map<ApiClient.Connection, List<Assigned>> byNode = byNode(hooks);
+            if (action != null && Folders.containing(file, api.first()).isPresent()) {
+                throw replicated();
+            }
+            return action == null ? show(hooks) : action.equals("run") ? run(byNode) : test(byNode);
         } catch (InvalidConfiguration wrong) {
             System.err.println("lockstep: " + wrong.getMessage());
             return ExitCode.NEEDS_OPERATOR;
@@ -98,20 +108,22 @@ public final class HooksCommand implements Callable<Integer> {
         return mounted;
     }
 
+    /// A hook for one folder. A health hook applies to all folders, unless it names one.
+    private record Assigned(Hook hook, Path stateFile) {}
+
     /// Groups the hooks by the node that serves their folder. A hook whose folder is not on this server is
     /// skipped with a warning, so that removing one folder does not stop the hooks of other folders.
-    private Map<ApiClient.Connection, List<Hook>> byNode(List<Hook> hooks) throws IOException {
+    private Map<ApiClient.Connection, List<Assigned>> byNode(List<Hook> hooks) throws IOException {
         Map<Path, ApiClient.Connection> nodes = new HashMap<>();
-        Map<ApiClient.Connection, List<Hook>> byNode = new LinkedHashMap<>();
+        Map<ApiClient.Connection, List<Assigned>> byNode = new LinkedHashMap<>();
         if (!api.isFirstRemoved()) {
             nodes.put(api.configuration(), api.connection());
-            // Include the default node even if it has no hooks. The node then receives an empty list of
-            // failing hooks, which clears any old failures from its status.
+            // Even without hooks, the default node gets a report, which clears old failures from its status.
             byNode.put(nodes.get(api.configuration()), new ArrayList<>());
         }
         for (Hook hook : hooks) {
             Optional<Path> config = hook.folder() == null
-                    ? Optional.of(api.configuration()).filter(_ -> !api.isFirstRemoved())
+                    ? Optional.of(api.configuration()).filter(_ -> !api.isFirstRemoved() || hook.healthDelay() != null)
                     : Folders.of(hook.folder(), api.first());
             if (config.isEmpty()) {
                 System.err.println("lockstep: warning: " + file + ", [" + hook.name() + "] does not run: "
@@ -122,9 +134,16 @@ public final class HooksCommand implements Callable<Integer> {
                         + " valid folders");
                 continue;
             }
-            ApiClient.Connection node =
-                    nodes.computeIfAbsent(config.get(), one -> () -> ApiClient.connect(null, null, one));
-            byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(hook);
+            boolean isForAll = hook.healthDelay() != null && hook.folder() == null && !api.isOneNamed();
+            for (Path each : Stream.concat(
+                            config.stream(), api.otherFolders().stream().filter(_ -> isForAll))
+                    .toList()) {
+                ApiClient.Connection node =
+                        nodes.computeIfAbsent(each, one -> () -> ApiClient.connect(null, null, one));
+                boolean isOwn = each.equals(config.get());
+                byNode.computeIfAbsent(node, _ -> new ArrayList<>())
+                        .add(new Assigned(hook, state.resolve(hook.name() + (isOwn ? "" : "." + each.getFileName()))));
+            }
         }
         return byNode;
     }
@@ -158,14 +177,37 @@ public final class HooksCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
+    private int test(Map<ApiClient.Connection, List<Assigned>> byNode)
+            throws IOException, InvalidConfiguration, InterruptedException {
+        List<HookCommand.Ending> endings = new ArrayList<>();
+        for (var folder : byNode.entrySet()) {
+            for (Assigned one : folder.getValue()) {
+                if (one.hook().healthDelay() != null) {
+                    ClusterView view = folder.getKey().open().cluster();
+                    requireNotReplicated(folder.getKey());
+                    endings.add(Notification.of(view.folder(), view.node(), view.findings(), view.findings())
+                            .send(one.hook()));
+                    System.out.println(
+                            one.hook().name() + ": " + endings.getLast().text());
+                }
+            }
+        }
+        if (endings.isEmpty()) {
+            throw new InvalidConfiguration(file + " has no hook with on = \"health\"; see docs/monitor.md");
+        }
+        return endings.stream().allMatch(HookCommand.Ending::isDone) ? ExitCode.OK : ExitCode.FAILED;
+    }
+
     /// Runs the hooks until an error occurs. Tells systemd that the service is ready once every hook knows the
     /// log index to start from. From then on, no change can be missed.
-    private int run(Map<ApiClient.Connection, List<Hook>> byNode)
+    private int run(Map<ApiClient.Connection, List<Assigned>> byNode)
             throws IOException, InvalidConfiguration, InterruptedException {
-        if (Folders.containing(file, api.first()).isPresent()) {
-            throw replicated();
-        }
-        List<Hook> hooks = byNode.values().stream().flatMap(List::stream).toList();
+
+        List<Hook> hooks = byNode.values().stream()
+                .flatMap(List::stream)
+                .map(Assigned::hook)
+                .filter(hook -> hook.healthDelay() == null)
+                .toList();
         Files.createDirectories(state);
         ServiceNotifier manager = ServiceNotifier.fromEnvironment();
         if (hooks.stream().allMatch(hook -> Files.exists(state.resolve(hook.name())))) {
@@ -180,18 +222,38 @@ public final class HooksCommand implements Callable<Integer> {
         };
         BlockingQueue<Exception> failures = new LinkedBlockingQueue<>();
         byNode.forEach((node, own) -> inBackground("hooks", failures, () -> {
-            requireNotReplicated(node);
-            List<HookRunner> runners = own.stream()
-                    .map(hook -> new HookRunner(hook, "", state.resolve(hook.name()), node))
-                    .toList();
-            runners.forEach(
-                    runner -> inBackground("hook " + runner.hook().name(), failures, () -> runner.run(null, begun)));
+            Map<String, BooleanSupplier> failing = new TreeMap<>();
+            // A health hook also has to run if its node never starts. The configured folders are checked above.
+            if (api.isOneNamed()) {
+                requireNotReplicated(node);
+            }
+            for (Assigned one : own) {
+                String name = one.hook().name();
+                if (one.hook().healthDelay() == null) {
+                    HookRunner runner = new HookRunner(one.hook(), "", one.stateFile(), node);
+                    failing.put(name, () -> runner.state().failed() != null);
+                    inBackground("hook " + name, failures, () -> {
+                        requireNotReplicated(node);
+                        runner.run(null, begun);
+                    });
+                } else {
+                    HealthHook runner = new HealthHook(one.hook(), one.stateFile(), node);
+                    failing.put(name, runner::isFailing);
+                    inBackground("hook " + name, failures, runner::run);
+                }
+            }
             while (true) {
-                report(node, runners);
+                report(
+                        node,
+                        failing.entrySet().stream()
+                                .filter(one -> one.getValue().getAsBoolean())
+                                .map(Map.Entry::getKey)
+                                .toList());
                 TimeUnit.SECONDS.sleep(REPORT_SECONDS);
             }
         }));
-        System.out.println("loaded " + hooks.size() + " hooks from " + file);
+        System.out.println(
+                "loaded " + byNode.values().stream().mapToInt(List::size).sum() + " hooks from " + file);
         Exception failure = failures.take();
         System.err.println("lockstep: " + failure.getMessage());
         return failure instanceof InvalidConfiguration ? ExitCode.NEEDS_OPERATOR : ExitCode.FAILED;
@@ -234,11 +296,7 @@ public final class HooksCommand implements Callable<Integer> {
     }
 
     /// Reports failing hooks to the node, so that `lockstep status` shows them on every server.
-    private static void report(ApiClient.Connection node, List<HookRunner> runners) throws InterruptedException {
-        List<String> failing = runners.stream()
-                .filter(runner -> runner.state().failed() != null)
-                .map(runner -> runner.hook().name())
-                .toList();
+    private static void report(ApiClient.Connection node, List<String> failing) throws InterruptedException {
         try {
             node.open().post("/v1/hooks", new RequestBodies.HookReport(failing), REPORT_MAX);
         } catch (IOException silent) {

@@ -91,6 +91,11 @@ public final class LeasedLock {
         return granted.coveredIndex() < token() ? granted.coveredIndex() : 0;
     }
 
+    /// Returns the number that the last run has passed to [#record], or 0.
+    public long recorded() {
+        return granted.coveredIndex();
+    }
+
     private long token() {
         return Objects.requireNonNull(granted.holder()).token();
     }
@@ -108,9 +113,7 @@ public final class LeasedLock {
         return started.start(command, lease);
     }
 
-    /// Sends a signal to the command.
-    ///
-    /// @return false if no command has been started
+    /// Sends a signal to the command. Returns false if no command has been started.
     boolean signal(String name) {
         CommandWatchdog running = watchdog;
         if (running != null) {

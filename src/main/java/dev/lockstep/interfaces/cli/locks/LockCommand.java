@@ -1,7 +1,6 @@
 package dev.lockstep.interfaces.cli.locks;
 
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.cli.text.Screen;
@@ -11,7 +10,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -21,7 +19,7 @@ import picocli.CommandLine.Parameters;
                 "Run a command on one server at a time. The command starts when it has the lock and this folder has"
                         + " the files that earlier holders saved at or below PATH. The exit status is that of the command, or 4 if"
                         + " the lock was not available or was lost.")
-public final class LockCommand extends ApiCommand {
+public final class LockCommand extends LockingCommand {
     /// With `--nonblock`, how long to wait for the files of a free lock.
     private static final Duration FILES_TIMEOUT = Duration.ofSeconds(30);
 
@@ -30,13 +28,6 @@ public final class LockCommand extends ApiCommand {
             paramLabel = "PATH",
             description = "The name of the lock: a path in the folder, which does not have to exist.")
     private String path = "";
-
-    @Parameters(
-            index = "1..*",
-            paramLabel = "COMMAND",
-            parameterConsumer = LockedRun.Rest.class,
-            description = "The command and its arguments, after --.")
-    private List<String> command = List.of();
 
     @Option(
             names = {"-c", "--command"},
@@ -67,15 +58,12 @@ public final class LockCommand extends ApiCommand {
                     "Take the lock from a holder whose server has been silent for about 30 seconds. The last files of that holder may then be missing.")
     private boolean isTakeover;
 
-    @Mixin
-    private ChildrenOption children = new ChildrenOption();
-
     @Override
     protected int execute() throws IOException, InterruptedException {
         Duration usual = isNonblocking ? FILES_TIMEOUT : LockedRun.FOREVER;
         Duration timeout = timeoutSeconds == null ? usual : Duration.ofSeconds(timeoutSeconds);
         List<ApiClient> clients = api.connectAll();
-        LockedRun run = new LockedRun(path, command(), children.timeout());
+        LockedRun run = new LockedRun(path, command(), childrenTimeout());
         ApiClient node = run.node(clients);
         LockWait wait = new LockWait(node, run.uri(node), isTakeover, Duration.ZERO, this::tellWaiting);
         return run.run(wait, isNonblocking ? Duration.ZERO : timeout, timeout);

@@ -80,13 +80,13 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
         while (true) {
             long askedNanos = CommandWatchdog.nowNanos();
             LockState state = null;
-            String reason;
+            Delay delay;
             try {
                 state = client.postQuietly("/v1/locks/" + uri, request, ROUND.multipliedBy(4))
                         .as(LockState.class);
-                reason = reason(state.holder());
+                delay = delay(state.holder());
             } catch (IOException failed) {
-                reason = temporary(failed);
+                delay = new Delay(temporary(failed));
             }
             LeasedLock lock = state != null && state.isGranted()
                     ? new LeasedLock(client, uri, id, state, predecessor, askedNanos)
@@ -99,14 +99,12 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
                 return lock;
             }
             if (System.nanoTime() - deadline >= 0) {
-                throw new Failed(reason);
+                throw new Failed(delay.reason());
             }
-            // The age of the lock changes all the time, so it does not count as a new reason.
-            String gist = reason.replaceFirst("held it for [^;]*", "");
-            if (!gist.equals(told)) {
-                tell.accept(reason);
+            if (!delay.gist().equals(told)) {
+                tell.accept(delay.reason());
             }
-            told = gist;
+            told = delay.gist();
             predecessor = state == null || state.holder() == null
                     ? predecessor
                     : state.holder().node();
@@ -114,18 +112,26 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
         }
     }
 
-    private String reason(LockState.@Nullable Holder holder) {
-        if (holder == null) {
-            return "other servers are taking the lock in turn";
+    /// @param gist the reason without the age of the lock, which changes all the time and is not a new reason
+    private record Delay(String reason, String gist) {
+        Delay(String reason) {
+            this(reason, reason);
         }
-        String held = holder.user() + " on " + holder.node() + " has held it for " + LocksCommand.age(holder);
+    }
+
+    private Delay delay(LockState.@Nullable Holder holder) {
+        if (holder == null) {
+            return new Delay("other servers are taking the lock in turn");
+        }
+        String who = holder.user() + " on " + holder.node();
         boolean isServerSilent = !isTakeover
                 && System.currentTimeMillis() - holder.since() > ROUND.toMillis()
                 && isSilent(holder.node());
-        return isServerSilent
-                ? held + "; " + holder.node()
+        String advice = isServerSilent
+                ? "; " + holder.node()
                         + " does not answer, and may have files that are not committed. To go on without them, use --takeover"
-                : held;
+                : "";
+        return new Delay(who + " has held it for " + LocksCommand.age(holder) + advice, who + advice);
     }
 
     private boolean isSilent(String node) {

@@ -2,26 +2,21 @@ package dev.lockstep.interfaces.cli.locks;
 
 import dev.lockstep.history.lock.LockState;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiCommand;
+import dev.lockstep.interfaces.cli.client.JsonCommand;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.Table;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 @Command(name = "locks", description = "List the cluster locks that are held, with their holders.")
-public final class LocksCommand extends ApiCommand {
+public final class LocksCommand extends JsonCommand {
     private static final int SUMMARIZED_MAX = 5;
-
-    @Option(names = "--json", description = "Print the API's JSON.")
-    private boolean isJson;
 
     @Override
     protected int execute() throws IOException, InterruptedException {
-        ApiClient client = api.connect();
-        ApiClient.Answer answer = client.get("/v1/locks");
+        ApiClient.Answer answer = api.connect().get("/v1/locks");
         List<LockState.Holder> locks = answer.as(LockState.AllHolders.class).locks();
         Table table = new Table(4);
         table.addHead("PATH", "USER", "NODE", "HELD FOR", "TOKEN");

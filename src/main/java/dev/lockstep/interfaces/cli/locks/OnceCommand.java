@@ -1,14 +1,12 @@
 package dev.lockstep.interfaces.cli.locks;
 
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.text.Amount;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -16,19 +14,12 @@ import picocli.CommandLine.Parameters;
         name = "once",
         description = "Run a command under a lock, unless any server has started it within a period. In that case, exit"
                 + " with status 0 and print nothing. Put the same line into the crontab of every server.")
-public final class OnceCommand extends ApiCommand {
+public final class OnceCommand extends LockingCommand {
     @Parameters(
             index = "0",
             paramLabel = "NAME",
             description = "The name of the job and of its lock: a path in the folder, which does not have to exist.")
     private String name = "";
-
-    @Parameters(
-            index = "1..*",
-            paramLabel = "COMMAND",
-            parameterConsumer = LockedRun.Rest.class,
-            description = "The command and its arguments, after --.")
-    private List<String> command = List.of();
 
     @Option(
             names = "--per",
@@ -45,9 +36,6 @@ public final class OnceCommand extends ApiCommand {
                     "How long to wait for an earlier run that has not ended, or for a majority. The default is the period, but at least one minute.")
     private @Nullable Integer timeoutSeconds;
 
-    @Mixin
-    private ChildrenOption children = new ChildrenOption();
-
     @Override
     protected int execute() throws IOException, InterruptedException {
         List<ApiClient> clients = api.connectAll();
@@ -57,7 +45,7 @@ public final class OnceCommand extends ApiCommand {
         }
         Duration timeout =
                 Duration.ofSeconds(timeoutSeconds == null ? Math.max(period.toSeconds(), 60) : timeoutSeconds);
-        LockedRun run = new LockedRun(name, command, children.timeout());
+        LockedRun run = new LockedRun(name, command, childrenTimeout());
         ApiClient node = run.node(clients);
         return run.run(new LockWait(node, run.uri(node), true, period, _ -> {}), timeout, timeout);
     }

@@ -4,6 +4,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.SavedText;
 import dev.lockstep.base.periodic.Periodic;
+import dev.lockstep.base.text.Words;
 import dev.lockstep.disk.ignore.IgnoreRules;
 import dev.lockstep.interfaces.api.request.PathParameter;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
@@ -12,7 +13,6 @@ import dev.lockstep.interfaces.cli.hooks.HookCommand;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
-import dev.lockstep.interfaces.cli.text.Table;
 import dev.lockstep.interfaces.mirror.Mirror;
 import java.io.IOException;
 import java.net.URI;
@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
@@ -222,14 +221,9 @@ public final class MirrorCommand implements Callable<Integer> {
                 () -> {
                     Mirror.DownloadProgress now = mirror.progress();
                     if (now.bytes() > 0) {
-                        LogFormat.tell(String.format(
-                                Locale.ROOT,
-                                "downloading %,d %s: %s of %s (%d %%)",
-                                now.files(),
-                                now.files() == 1 ? "file" : "files",
-                                Table.size(now.bytes()),
-                                Table.size(now.totalBytes()),
-                                100 * now.bytes() / now.totalBytes()));
+                        LogFormat.tell("downloading " + Words.count(now.files(), "file") + ": "
+                                + Words.bytes(now.bytes()) + " of " + Words.bytes(now.totalBytes()) + " ("
+                                + 100 * now.bytes() / now.totalBytes() + " %)");
                     }
                     return Optional.of(PROGRESS_EVERY);
                 },

@@ -4,11 +4,10 @@ import dev.lockstep.base.model.Revision;
 import dev.lockstep.history.query.Listing;
 import dev.lockstep.interfaces.cli.client.ApiClient;
 import dev.lockstep.interfaces.cli.client.PathArgument;
+import dev.lockstep.interfaces.cli.client.VolumeNode;
+import dev.lockstep.interfaces.volumes.NodeApi;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -25,8 +24,6 @@ import java.util.Set;
 ///     missing.
 /// @param placedIndex the log index up to which every commit has been written to the folder
 record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
-    private static final int PAGE = 1_000;
-
     MissingEntries {
         waiting = Set.copyOf(waiting);
     }
@@ -36,7 +33,7 @@ record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
     /// @return the paths of the missing files, symlinks and empty directories
     List<String> below(String directory, List<Path> copies) throws IOException {
         List<String> missing = new ArrayList<>();
-        List<Listing.ListedEntry> entries = list(directory);
+        List<Listing.ListedEntry> entries = new VolumeNode(() -> node).entries(directory, NodeApi.Reading.LOCAL);
         for (Listing.ListedEntry entry : entries) {
             String name = entry.name();
             String path = directory + "/" + name;
@@ -68,22 +65,5 @@ record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
     private static Path child(Path directory, String name) {
         String above = directory.toUri().toString();
         return Path.of(URI.create(above + (above.endsWith("/") ? "" : "/") + PathArgument.encode(name)));
-    }
-
-    private List<Listing.ListedEntry> list(String directory) throws IOException {
-        List<Listing.ListedEntry> all = new ArrayList<>();
-        String request = "/v1/list/" + PathArgument.encode(directory) + "?consistency=local&limit=" + PAGE;
-        for (String after = ""; ; ) {
-            ApiClient.Answer answer = node.get(request + after);
-            if (answer.statusCode() == HttpURLConnection.HTTP_NOT_FOUND) {
-                return all;
-            }
-            List<Listing.ListedEntry> page = answer.as(Listing.class).entries();
-            all.addAll(page);
-            if (page.size() < PAGE) {
-                return all;
-            }
-            after = "&after=" + URLEncoder.encode(all.getLast().name(), StandardCharsets.UTF_8);
-        }
     }
 }

@@ -5,6 +5,7 @@ import dev.lockstep.base.model.Escaped;
 import dev.lockstep.base.model.Precedence;
 import dev.lockstep.cluster.members.FolderMarker;
 import dev.lockstep.disk.state.Places;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.Candidate;
 import dev.lockstep.interfaces.cli.config.ConfigFile;
@@ -25,11 +26,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -42,11 +41,8 @@ import picocli.CommandLine.Parameters;
                 + " bind-mounted into the folder, and the mount persists across reboots. Run the same command on the"
                 + " other servers. If the directory stops being replicated, run the command again. Without DIRECTORY,"
                 + " list the added directories, including those that only other servers have added.")
-public final class PlaceCommand implements Callable<Integer> {
+public final class PlaceCommand extends ApiCommand {
     private static final int NAMED_MAX = 3;
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Parameters(
             paramLabel = "DIRECTORY",
@@ -92,7 +88,7 @@ public final class PlaceCommand implements Callable<Integer> {
     private final Places places = Places.ofMachine();
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int execute() throws IOException, InterruptedException {
         Path given = directory;
         if (given == null && !isRemoved) {
             places.all().forEach(one -> System.out.println(one.directory() + " is " + one.point()));
@@ -100,33 +96,28 @@ public final class PlaceCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         if (given == null || (isOurs && isTheirs)) {
-            LogFormat.tell(
+            throw new IllegalArgumentException(
                     given == null
                             ? "--remove needs a directory; `lockstep place` lists the added directories"
                             : "--ours and --theirs cannot be combined: choose one");
-            return ExitCode.WRONG_USAGE;
         }
         if (!InstalledService.isRoot()) {
-            LogFormat.tell("only root can mount directories; run: sudo lockstep place " + given);
-            return ExitCode.FAILED;
+            throw new IOException("only root can mount directories; run: sudo lockstep place " + given);
         }
         Path real = Folders.real(given);
-        return ApiOptions.guarded(() -> {
-            try (DiskPermissions rights = new DiskPermissions()) {
-                if (isRemoved) {
-                    remove(real, rights);
-                } else {
-                    PlaceNode node = new PlaceNode(api.connect(), isAgreed);
-                    add(mount(real, node.folder()), node, rights);
-                }
+
+        try (DiskPermissions rights = new DiskPermissions()) {
+            if (isRemoved) {
+                remove(real, rights);
+            } else {
+                PlaceNode node = new PlaceNode(api.connect(), isAgreed);
+                add(mount(real, node.folder()), node, rights);
             }
-            return ExitCode.OK;
-        });
+        }
+        return ExitCode.OK;
     }
 
-    /// Prints the directories that were added with `lockstep place` on other servers but not on this server. The
-    /// list goes to standard error, so that scripts that read standard output see only this server's directories.
-    /// An unreachable node is not an error.
+    /// The list goes to standard error, so that scripts see only the directories of this server.
     private void tellOffers() throws InterruptedException {
         for (ApiOptions folder : api.ofAllFolders()) {
             try {
@@ -248,8 +239,7 @@ public final class PlaceCommand implements Callable<Integer> {
         return Files.exists(one) && Files.exists(other) && Files.isSameFile(one, other);
     }
 
-    /// Unmounts everything at the mount point. A loop is needed, because older Lockstep versions could stack
-    /// several mounts on one mount point.
+    /// A loop is needed, because older Lockstep versions could stack several mounts on one mount point.
     private static void uncover(Places.Mount mount, Path hidden) throws IOException, InterruptedException {
         while (isCovered(mount, hidden)) {
             InstalledService.run("umount", "--lazy", mount.point().toString());
@@ -276,8 +266,7 @@ public final class PlaceCommand implements Callable<Integer> {
         }
     }
 
-    /// Returns whether the mounted directory was deleted. A deleted directory remains mounted, but cannot be
-    /// bind-mounted again.
+    /// A deleted directory remains mounted, but cannot be bind-mounted again.
     private static boolean isDeleted(Path point) throws IOException {
         return Files.getAttribute(point, "unix:nlink").equals(0);
     }
@@ -300,8 +289,7 @@ public final class PlaceCommand implements Callable<Integer> {
         }
         Files.createDirectories(merge.ours());
         if (!hasTheirs) {
-            // Copy the directory with its attributes, so that other servers get the right mode and owner
-            // immediately.
+            // With the attributes, other servers get the right mode and owner immediately.
             Files.copy(merge.ours(), merge.theirs(), StandardCopyOption.COPY_ATTRIBUTES);
             merge.takeAttributes(merge.ours(), merge.theirs());
         } else if (!hasOurs || (!isOurs && isEmpty(merge.theirs()))) {

@@ -17,6 +17,7 @@ import dev.lockstep.interfaces.cli.health.FolderSummary;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.node.config.NodeConfig;
+import dev.lockstep.interfaces.overview.ClusterView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,8 +41,7 @@ public final class FoldersCommand implements Callable<Integer> {
     private static final String CONFIG =
             "The main configuration file, which belongs to the first folder that was set up on this server.";
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
-    /// The timeout for stopping or starting a node. The timeout is long because a node flushes all written data
-    /// to disk before it stops.
+    /// This timeout is long because a node flushes all written data to disk before it stops.
     private static final Duration WAIT_MAX = Duration.ofSeconds(90);
 
     /// How long to wait for a running `lockstep node` process to notice that a folder was switched on. If nothing
@@ -72,6 +72,16 @@ public final class FoldersCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
+    static boolean isNeededForQuorum(ClusterView cluster) {
+        List<ClusterView.Row> voters =
+                cluster.nodes().stream().filter(ClusterView.Row::votes).toList();
+        List<String> up = voters.stream()
+                .filter(ClusterView.Row::answers)
+                .map(ClusterView.Row::node)
+                .toList();
+        return cluster.nodes().size() > 1 && up.contains(cluster.node()) && up.size() == voters.size() / 2 + 1;
+    }
+
     private static List<Path> existing(Path first) {
         return Folders.files(first).stream().filter(Files::exists).toList();
     }
@@ -100,9 +110,6 @@ public final class FoldersCommand implements Callable<Integer> {
             });
         }
 
-        /// Runs the subcommand and returns its exit status.
-        ///
-        /// @param file the folder's configuration file
         abstract int give(Path file) throws IOException, InterruptedException;
 
         int unknown() {
@@ -123,8 +130,7 @@ public final class FoldersCommand implements Callable<Integer> {
             }
         }
 
-        /// @return a client for the folder's node; null if the node does not respond or its configuration is
-        ///     invalid
+        /// @return null if the node does not respond or its configuration is invalid
         static @Nullable ApiClient node(Path file) {
             try {
                 return Candidate.configured(file).connect();
@@ -141,6 +147,9 @@ public final class FoldersCommand implements Callable<Integer> {
             boolean isChanged = !wanted.isOff() || isRunning(file);
             if (!wanted.isOff()) {
                 ApiClient node = node(file);
+                if (node != null) {
+                    warnAboutQuorum(node);
+                }
                 wanted.turnOff(node != null && isAlone(node));
             }
             if (!Polling.every(ASK_AGAIN).atMost(WAIT_MAX).until(() -> !isRunning(file))) {
@@ -148,6 +157,17 @@ public final class FoldersCommand implements Callable<Integer> {
                         + " version. Restart the service or `lockstep node`, then repeat this command");
             }
             return isChanged;
+        }
+
+        private void warnAboutQuorum(ApiClient node) {
+            try {
+                if (isNeededForQuorum(node.cluster())) {
+                    LogFormat.tell("warning: without this server, the others are not a majority. No server can commit"
+                            + " changes to " + folder + " until this server or another missing one is back");
+                }
+            } catch (IOException unknown) {
+                LogFormat.tell("warning: the other servers may need this one for a majority: " + unknown.getMessage());
+            }
         }
 
         private static boolean isAlone(ApiClient node) {
@@ -190,8 +210,7 @@ public final class FoldersCommand implements Callable<Integer> {
                 return done("is already running");
             }
             NodeConfig config = configured(file);
-            // Wait until the old node has stopped. Otherwise, a response from the old node could be mistaken for
-            // a successful start.
+            // A response from the old node could otherwise be mistaken for a successful start.
             if (wanted.isOff()) {
                 var _ = stop(file);
             }
@@ -262,8 +281,7 @@ public final class FoldersCommand implements Callable<Integer> {
                     + ", and its configuration is saved in " + kept);
         }
 
-        /// Refuses to remove a folder that still contains a directory added with `lockstep place`. Deleting the
-        /// folder afterwards would also delete the files in that directory.
+        /// Deleting the removed folder would also delete the files of a directory that is mounted into it.
         private void requireNoPlace() throws IOException {
             for (Places.Mount place : Places.ofMachine().all()) {
                 if (Folders.real(place.folder()).equals(Folders.real(folder))) {

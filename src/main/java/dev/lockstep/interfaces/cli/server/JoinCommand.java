@@ -5,6 +5,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Precedence;
 import dev.lockstep.base.model.SavedText;
 import dev.lockstep.base.model.StoreId;
+import dev.lockstep.base.text.Words;
 import dev.lockstep.cluster.members.Identity;
 import dev.lockstep.cluster.members.Invitation;
 import dev.lockstep.cluster.members.JoinTerms;
@@ -100,6 +101,7 @@ public final class JoinCommand implements Callable<Integer> {
     private boolean isOnlySetUp;
 
     private boolean isMember;
+    private CatchUpStatus shown = CatchUpStatus.UNKNOWN;
 
     @Override
     public Integer call() {
@@ -196,9 +198,6 @@ public final class JoinCommand implements Callable<Integer> {
 
     private record Admitted(StoreId store, NodeConfig config) {}
 
-    /// Shows the user what joining will do, and joins the cluster if the user confirms.
-    ///
-    /// @return the unique id and the configuration of the new member, or empty if the user did not confirm
     private Optional<Admitted> join(NodeConfig config, Address asked, Invitation invitation)
             throws StartRefused, IOException, InterruptedException {
         try (Joining joining = new Joining(config.home(), config.address(), config.bound())) {
@@ -214,8 +213,7 @@ public final class JoinCommand implements Callable<Integer> {
         }
     }
 
-    /// Joins the cluster. Returns the configuration, updated with the address at which the cluster could reach
-    /// this node.
+    /// Joins the cluster, and returns the configuration with the address at which the cluster reached this node.
     private NodeConfig enter(Joining.Invited invited, NodeConfig config)
             throws StartRefused, IOException, InterruptedException {
         AtomicReference<Address> reached = new AtomicReference<>(config.address());
@@ -237,8 +235,7 @@ public final class JoinCommand implements Callable<Integer> {
         }
     }
 
-    /// Parses the token from the argument or from standard input. Standard input is safer, because other users
-    /// can see the arguments of a process.
+    /// Standard input is safer than the argument, because other users can see the arguments of a process.
     private Invitation invitation() throws IOException, InvalidConfiguration {
         try {
             String given = token;
@@ -268,14 +265,13 @@ public final class JoinCommand implements Callable<Integer> {
         if (isWitness) {
             LogFormat.tell(
                     plan.isEmptyFolder()
-                            ? "joining as a witness: none of the " + plan.missing()
-                                    + " entries will be written to this server"
+                            ? "joining as a witness: no files will be written to this server"
                             : "a witness has no folder, but " + config.folder() + " contains files: omit --folder");
             return plan.isEmptyFolder();
         }
         if (plan.isEmptyFolder()) {
-            LogFormat.tell("the folder " + config.folder() + " is empty; " + plan.missing()
-                    + " entries will be copied into it");
+            LogFormat.tell("the folder " + config.folder() + " is empty; "
+                    + Words.plainCount(plan.missing(), "entry", "entries") + " will be copied into it");
             return true;
         }
         Precedence precedence = terms().precedence();
@@ -323,12 +319,11 @@ public final class JoinCommand implements Callable<Integer> {
         return isAgreed || Consent.ask("Join?");
     }
 
-    /// Prints the progress until this node has become a voter. A reader never votes, so for a reader the method
-    /// returns once the node has caught up.
     private void tellProgress(ApiClient node, StoreId self) throws IOException, InterruptedException {
         String before = "";
         while (!hasJoined(node, self)) {
-            String now = progress(patiently(node, "/v1/status").as(NodeStatus.class));
+            String now =
+                    "catching up: " + progress(patiently(node, "/v1/status").as(NodeStatus.class));
             if (!now.equals(before)) {
                 LogFormat.tell(now);
                 before = now;
@@ -339,18 +334,18 @@ public final class JoinCommand implements Callable<Integer> {
         LogFormat.tell(
                 isWitness
                         ? "done: this node votes as a witness, and has no folder"
-                        : "done: " + entries + " entries are here, and this node "
+                        : "done: " + Words.plainCount(entries, "entry is", "entries are") + " here, and this node "
                                 + (isReader ? "receives every change" : "votes"));
         PlaceOffers.afterStart(node);
     }
 
-    private static String progress(NodeStatus status) {
+    String progress(NodeStatus status) {
         CatchUpStatus progress = status.catchingUp();
-        return "catching up: "
-                + (progress != null && progress.isIncomplete()
-                        ? new CatchUpText(progress).line()
-                        : status.entries() + " entries here, log index " + status.appliedIndex() + " of "
-                                + status.commitIndex());
+        if (progress != null && progress.isIncomplete()) {
+            shown = progress.after(shown);
+            return new CatchUpText(shown).line();
+        }
+        return status.appliedIndex() < 0 ? "waiting for the log" : "at log index " + status.appliedIndex();
     }
 
     /// Sends a GET request, and retries after every timeout. The node may be running in this process, so giving

@@ -6,7 +6,7 @@ import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.history.verify.SyncReport;
 import dev.lockstep.interfaces.cli.admin.MembersCommand;
 import dev.lockstep.interfaces.cli.client.ApiClient;
-import dev.lockstep.interfaces.cli.client.ApiOptions;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.config.ExitReason;
 import dev.lockstep.interfaces.cli.config.Folders;
 import dev.lockstep.interfaces.cli.config.InstalledService;
@@ -19,21 +19,16 @@ import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "leave",
         description = "Copy this server's files to the other members, then remove this server from its cluster. The"
                 + " folder is left unchanged, but is no longer replicated.")
-public final class LeaveCommand implements Callable<Integer> {
+public final class LeaveCommand extends ApiCommand {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration ASK_AGAIN = Duration.ofMillis(100);
-
-    @Mixin
-    private ApiOptions api = new ApiOptions();
 
     @Option(
             names = "--force",
@@ -42,7 +37,7 @@ public final class LeaveCommand implements Callable<Integer> {
     private boolean isForced;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int execute() throws InterruptedException {
         Path file = api.configuration();
         try {
             NodeConfig config = NodeOptions.of(file).configured(null);
@@ -101,7 +96,6 @@ public final class LeaveCommand implements Callable<Integer> {
         }
     }
 
-    /// Waits until the node has exited because it was removed from the cluster. Returns false on timeout.
     private static boolean awaitEnd(NodeConfig config) throws InterruptedException {
         return Polling.every(ASK_AGAIN).atMost(PATIENCE).until(() -> ExitReason.isOfRemoval(config.state()));
     }

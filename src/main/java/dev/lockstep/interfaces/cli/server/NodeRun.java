@@ -15,6 +15,7 @@ import dev.lockstep.interfaces.cli.config.FolderSwitch;
 import dev.lockstep.interfaces.cli.config.InstalledService;
 import dev.lockstep.interfaces.cli.config.NodeOptions;
 import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogAppender;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.node.Node;
 import dev.lockstep.interfaces.node.config.NodeConfig;
@@ -25,6 +26,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Runs one node in this process until it is stopped.
 ///
@@ -49,8 +52,6 @@ public record NodeRun(
         void accompany(ApiClient node) throws IOException, InterruptedException;
     }
 
-    /// Starts a configured node. If this machine's systemd service uses the same configuration, the service runs
-    /// the node. Otherwise, the node runs in this process.
     static void asInstalled(NodeOptions options, NodeConfig config, Companion companion)
             throws StartRefused, IOException, InvalidConfiguration, InterruptedException {
         ExpectedMounts.beside(options.file()).remember(config.home());
@@ -81,6 +82,7 @@ public record NodeRun(
             throws StartRefused, IOException, InterruptedException {
         Thread running = Thread.currentThread();
         Companion beside = companion;
+        LogAppender.nameFolder(config.folder());
         while (true) {
             AtomicBoolean isRenewed = new AtomicBoolean();
             Consumer<Throwable> ended = cause -> {
@@ -134,6 +136,7 @@ public record NodeRun(
                 Node node = Node.start(config, LogFormat::tell, failed);
                 ApiServer api = ApiServer.start(config.http(), https, node, isFirst, board)) {
             node.announceApi(api.address());
+
             LogFormat.tell(config.node() + " runs: folder " + config.folder() + ", state " + config.state()
                     + ", listening for peers on " + node.address() + ", API on http://" + api.address());
             if (!config.hasKeys()) {
@@ -148,6 +151,7 @@ public record NodeRun(
             throw refused;
         } catch (InterruptedException interrupted) {
             ExitReason.remove(config.state());
+            log().info(isEnding() ? "the node has stopped" : "the node has stopped replicating this folder");
             throw interrupted;
         } finally {
             board.remove(config.folder().toString());
@@ -156,7 +160,6 @@ public record NodeRun(
         }
     }
 
-    /// Removes a shutdown hook. Returns false if the JVM is already shutting down.
     private static boolean forget(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
@@ -180,6 +183,7 @@ public record NodeRun(
     public static synchronized void fail(NodeConfig config, Throwable cause) {
         ExitReason.keep(config.state(), cause);
         String why = cause instanceof IOException ? cause.getMessage() : ExitReason.keepDefect(config.state(), cause);
+        log().error("the node exits after a failure");
         Runtime.getRuntime().halt(ended(cause, "the node cannot continue: " + why));
     }
 
@@ -193,5 +197,10 @@ public record NodeRun(
             LogFormat.tell(InstalledService.ENDED + "; after fixing the problem, run: " + InstalledService.START);
         }
         return code;
+    }
+
+    /// The logger is not a constant, because this class may be loaded before [LogFormat#choose] is called.
+    private static Logger log() {
+        return LoggerFactory.getLogger(NodeRun.class);
     }
 }

@@ -2,6 +2,7 @@ package dev.lockstep.interfaces.cli.server;
 
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.cli.client.ApiClient;
+import dev.lockstep.interfaces.cli.client.ApiCommand;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.config.FolderSwitch;
 import dev.lockstep.interfaces.cli.config.Folders;
@@ -12,22 +13,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
         name = "reload",
         description = "Make this server's running nodes reload their configuration, and list the changed"
                 + " settings that need a restart. `systemctl reload lockstep` runs this command.")
-public final class ReloadCommand implements Callable<Integer> {
+public final class ReloadCommand extends ApiCommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    @Mixin
-    private ApiOptions api = new ApiOptions();
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected int execute() throws InterruptedException {
         List<ApiOptions> folders = api.ofAllFolders();
         int worst = ExitCode.OK;
         for (ApiOptions folder : folders) {

@@ -30,7 +30,10 @@ public final class RenewKeyCommand extends ApiCommand {
     @Override
     protected int execute() throws IOException, InterruptedException {
         ApiClient client = api.connect();
-        String store = begin(client);
+        String store = client.post("/v1/members/renew", new RequestBodies.Empty(), ORDER_TIMEOUT)
+                .orFail()
+                .as(Responses.Renewal.class)
+                .store();
         if (!Polling.every(ASK_AGAIN)
                 .atMost(Duration.ofSeconds(timeoutSeconds))
                 .until(() -> hasJoined(client, store))) {
@@ -40,20 +43,6 @@ public final class RenewKeyCommand extends ApiCommand {
         }
         System.out.println("the new key is " + store);
         return ExitCode.OK;
-    }
-
-    /// Asks the node to begin the key renewal. Returns the member id (`StoreId`) that the node will have with its
-    /// new key.
-    private static String begin(ApiClient client) throws IOException {
-        try {
-            return client.post("/v1/members/renew", new RequestBodies.Empty(), ORDER_TIMEOUT)
-                    .as(Responses.Renewal.class)
-                    .store();
-        } catch (ApiClient.Refused refused) {
-            // Rethrow as a plain IOException, so that the exit status is the same as for other membership
-            // changes.
-            throw new IOException(refused.getMessage(), refused);
-        }
     }
 
     private static boolean hasJoined(ApiClient client, String store) {

@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.cli.server;
 
 import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.base.text.Words;
 import dev.lockstep.disk.state.ServiceNotifier;
 import dev.lockstep.interfaces.api.FolderRegistry;
 import dev.lockstep.interfaces.node.Node;
@@ -11,9 +12,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
-/// Sends readiness, watchdog and status notifications for a node to systemd, and logs changes of the node's
-/// state. Also stores the node's latest status in the [FolderRegistry]. [ServiceStart] decides when the node
-/// counts as started.
+/// Sends readiness, watchdog and status notifications for a node to systemd. Also stores the node's latest status in
+/// the [FolderRegistry]. [ServiceStart] decides when the node counts as started.
 final class ServiceReport {
     /// The interval between reports. It must be well below the `WatchdogSec=` of the systemd unit.
     private static final Duration EVERY = Duration.ofSeconds(5);
@@ -22,7 +22,7 @@ final class ServiceReport {
     private static final Duration STARTING_EVERY = Duration.ofMillis(100);
 
     private final ServiceNotifier notifier = ServiceNotifier.fromEnvironment();
-    private final StateLog states = new StateLog();
+
     private final ServiceStart start = new ServiceStart(System::nanoTime);
     private final Node node;
     private final FolderRegistry board;
@@ -61,7 +61,6 @@ final class ServiceReport {
         try {
             NodeStatus status = node.status();
             board.put(status);
-            states.see(status.hasQuorum(), status.deletionsHalted());
 
             if (isServiceReady) {
                 // READY=1 is sent again with every report, because the first message may have been lost.
@@ -81,9 +80,10 @@ final class ServiceReport {
         }
         String leader =
                 status.leader() == null ? "no leader, so changes cannot be committed" : "leader " + status.leader();
-        return status.folder() + ": " + status.entries() + " entries, " + leader
+        return status.folder() + ": " + Words.plainCount(status.entries(), "entry", "entries") + ", " + leader
                 + (status.inSync()
                         ? ", in sync"
-                        : ", " + status.pending() + " changes to send, " + status.toPlace() + " to write to disk");
+                        : ", " + Words.count(status.pending(), "change") + " to send, " + status.toPlace()
+                                + " to write to disk");
     }
 }

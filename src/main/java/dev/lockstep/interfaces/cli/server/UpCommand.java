@@ -43,9 +43,9 @@ public final class UpCommand implements Callable<Integer> {
             names = "--with",
             required = true,
             paramLabel = "HOSTS",
-            description = "Comma-separated list of the machines to contact, each as HOST or HOST:PORT. The first three"
-                    + " machines in the list create the cluster as soon as all three respond. Instead of the list, you"
-                    + " can give the absolute path of a file that contains it.")
+            description = "Comma-separated list of the machines to contact, each as HOST or HOST:PORT. A new cluster is"
+                    + " created only when all listed machines respond, and the first three become its voters. Instead"
+                    + " of the list, you can give the absolute path of a file that contains it.")
     private String with = "";
 
     @Option(
@@ -162,8 +162,7 @@ public final class UpCommand implements Callable<Integer> {
             var _ = invited.join(TERMS, false);
             return true;
         } catch (IOException refused) {
-            // Pause ten times longer than usual before retrying, because each attempt to join adds an
-            // invitation to the replicated log.
+            // The pause is long, because each attempt to join adds an invitation to the replicated log.
             pause("not admitted yet: " + refused.getMessage(), RETRY.multipliedBy(10));
             return false;
         }

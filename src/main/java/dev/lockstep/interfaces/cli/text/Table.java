@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.cli.text;
 
+import dev.lockstep.base.text.Words;
 import dev.lockstep.interfaces.cli.text.Screen.Colour;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,12 +33,10 @@ public final class Table {
         rows.add(Arrays.stream(names).map(name -> new Cell(name, Colour.FAINT)).toList());
     }
 
+    /// Formats a size for a column. Scripts get one word that `sort -h` understands, such as `55.3M` or `120`.
     public static String size(long bytes) {
-        int power = (63 - Long.numberOfLeadingZeros(Math.max(1, bytes))) / 10;
-        double value = bytes / Math.pow(1024, power);
-        return power == 0
-                ? Long.toString(bytes)
-                : String.format(Locale.ROOT, value < 10 ? "%.1f%c" : "%.0f%c", value, " KMGTPE".charAt(power));
+        String size = Words.bytes(bytes);
+        return Screen.OUT.isTerminal() ? size : size.replaceAll(" |B|bytes?", "");
     }
 
     @Override

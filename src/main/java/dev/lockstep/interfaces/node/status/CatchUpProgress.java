@@ -19,6 +19,10 @@ public final class CatchUpProgress {
     /// most one sample is taken per second.
     private static final long WINDOW_NANOS = Duration.ofSeconds(30).toNanos();
 
+    /// A transfer starts slowly. Until half of the window is measured, no estimate may exceed the measured time
+    /// by more than this factor.
+    private static final int EXTRAPOLATION_MAX = 100;
+
     private final LongSupplier clock;
     private final Deque<Sample> samples = new ArrayDeque<>();
 
@@ -62,6 +66,8 @@ public final class CatchUpProgress {
             return null;
         }
         double seconds = (nowNanos - first.nanos()) / 1e9;
-        return (long) Math.ceil(seconds * (total - done) / (done - first.cost()));
+        double left = seconds * (total - done) / (done - first.cost());
+        boolean isEarly = nowNanos - first.nanos() < WINDOW_NANOS / 2;
+        return isEarly && left > EXTRAPOLATION_MAX * seconds ? null : (long) Math.ceil(left);
     }
 }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param changing the files that are not committed because they change faster than they can be read
 /// @param ownersUnset one line with the users and groups that this node cannot set as owners; empty if there are
 ///     none
+/// @param droppedBits up to 20 directories whose setgid or sticky bit differs from the replicated mode
 /// @param places the directories on this server that were added to the folder with `lockstep place`
 /// @param loosePlaces the directories in `places` that are not being replicated
 /// @param noLeases why the node cannot detect open files, and the remedy; null if it can detect them
@@ -32,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// @param conflicts the number of conflict copies in the catalog
 /// @param watch the state of the file watch: `ok` or `degraded`
 /// @param watchReason the reason why the file watch is degraded
+/// @param watchCode the error code of `watchReason`; null if there is no reason, or the node is too old
 /// @param deletionsHalted the reason why deletions are halted; null if deletions are proposed normally
+/// @param haltCode the error code of `deletionsHalted`; null like `watchCode`
 /// @param waiting some of the pending changes that are held back, each with the reason
 /// @param olderFolder whether deletions are halted because the folder was restored to an older state; in that
 ///     case all local changes are held back
@@ -74,6 +77,7 @@ public record NodeStatus(
         List<PathProblem> changing,
         List<PathProblem> unsupported,
         String ownersUnset,
+        List<PathProblem> droppedBits,
         List<OwnPlace> places,
         List<LoosePlace> loosePlaces,
         @Nullable String noLeases,
@@ -85,8 +89,10 @@ public record NodeStatus(
         long fileBytes,
         String watch,
         @Nullable String watchReason,
+        @Nullable String watchCode,
         int watchedDirectories,
         @Nullable String deletionsHalted,
+        @Nullable String haltCode,
         long missing,
         boolean olderFolder,
         boolean hasQuorum,
@@ -112,6 +118,7 @@ public record NodeStatus(
         unreadable = List.copyOf(unreadable);
         changing = List.copyOf(changing);
         unsupported = List.copyOf(unsupported);
+        droppedBits = List.copyOf(droppedBits);
         places = List.copyOf(places);
         loosePlaces = List.copyOf(loosePlaces);
         receiving = List.copyOf(receiving);
@@ -138,8 +145,7 @@ public record NodeStatus(
 
     /// A file that this node is receiving.
     ///
-    /// @param path the path of the file; null if the sender did not provide it
-    /// @param from the sending node
+    /// @param path null if the sender did not provide it
     public record Incoming(
             String digest,
             @Nullable String path,

@@ -3,9 +3,13 @@ package dev.lockstep.interfaces.node.status;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.periodic.Polling;
+import dev.lockstep.base.text.Words;
 import dev.lockstep.cluster.members.PeerQuestions;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.ignore.IgnoreRules;
 import dev.lockstep.interfaces.node.checks.IgnoreCheck;
@@ -18,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -29,10 +34,14 @@ public record PathReport(
     public static final String STATE = "verify.state";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final long MEGABYTE = 1_000_000;
+    private static final Duration CATCH_UP_MAX = TIMEOUT.dividedBy(3);
 
     /// The information that the report needs from other components of this node.
-    public record Surroundings(IgnoreCheck rules, BooleanSupplier hasMajority, Supplier<List<Receiving>> receiving) {}
+    public record Surroundings(
+            IgnoreCheck rules,
+            BooleanSupplier hasMajority,
+            Supplier<Future<Long>> readIndex,
+            Supplier<List<Receiving>> receiving) {}
 
     /// The state of a path on one server.
     ///
@@ -131,13 +140,19 @@ public record PathReport(
                 : own;
     }
 
-    public Bytes answer(Bytes path) throws IOException {
+    public Bytes answer(Bytes path) throws IOException, InterruptedException {
         return own(RelativePath.of(path)).encode();
     }
 
-    private Own own(RelativePath path) throws IOException {
+    private Own own(RelativePath path) throws IOException, InterruptedException {
+        // The log index of a directory does not reveal that this node lacks commits below it.
+        boolean mayBeBehind =
+                stamp(path).filter(one -> one.kind() == Kind.DIRECTORY).isPresent() && !catchUp();
         PathState found = replica.state(path).join();
         Own own = own(path, found);
+        if (mayBeBehind && own.state() == State.THERE) {
+            return new Own(State.UNKNOWN, own.logIndex(), "the server may lack recent commits", "See lockstep status.");
+        }
         return found.imageAge()
                 .filter(_ -> own.state() != State.UNCOMMITTED)
                 .map(age -> new Own(
@@ -148,6 +163,14 @@ public record PathReport(
                                         + " s old.")
                                 .strip()))
                 .orElse(own);
+    }
+
+    private boolean catchUp() throws InterruptedException {
+        Optional<Long> committed = Futures.tryAwait(node.readIndex().get(), CATCH_UP_MAX);
+        return committed.isPresent()
+                && Polling.every(Duration.ofMillis(10))
+                        .atMost(CATCH_UP_MAX)
+                        .until(() -> replica.handledIndex() >= committed.get());
     }
 
     private Own own(RelativePath path, PathState found) throws IOException {
@@ -167,6 +190,7 @@ public record PathReport(
                                 index,
                                 "the node has not scanned this path yet",
                                 "Run lockstep sync --scan to scan it now.");
+            case UNKNOWN -> new Own(State.UNKNOWN, index, cause, "See lockstep status.");
             case NOT_REPLICATED -> new Own(State.UNSUPPORTED, index, cause, "See docs/different.md.");
             case OPEN ->
                 new Own(
@@ -225,8 +249,8 @@ public record PathReport(
     private String progress(RelativePath path) {
         return node.receiving().get().stream()
                 .filter(one -> one.path().equals(Optional.of(path)))
-                .map(one -> " (" + one.receivedBytes() / MEGABYTE + " of "
-                        + Math.ceilDiv(one.content().sizeBytes(), MEGABYTE) + " MB from "
+                .map(one -> " (" + Words.bytes(one.receivedBytes()) + " of "
+                        + Words.bytes(one.content().sizeBytes()) + " from "
                         + one.source().value() + ")")
                 .findFirst()
                 .orElse("");

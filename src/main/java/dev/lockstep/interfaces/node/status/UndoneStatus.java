@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.node.status;
 
+import dev.lockstep.base.text.Words;
 import org.jspecify.annotations.Nullable;
 
 /// The local changes that this node has reverted, and the copies that it keeps of the changed files.
@@ -9,10 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param lastWritten the path of the file that was most recently reverted after a program wrote to it; null if
 ///     there is none
 /// @param files the number of copies, including copies from earlier runs
-/// @param bytes the total size of the copies
 /// @param unsent the number of reverted versions that are not recorded in the history yet
 /// @param isLarge whether the copies exceed `UndoneKeeper.BYTES_MAX` or `UndoneKeeper.FILES_MAX`
-/// @param directory the directory that contains the copies
 public record UndoneStatus(
         long changes,
         @Nullable String lastWritten,
@@ -20,4 +19,14 @@ public record UndoneStatus(
         long bytes,
         long unsent,
         boolean isLarge,
-        String directory) {}
+        String directory) {
+    public String changesText() {
+        return "the node has reverted " + Words.plainCount(changes, "local change", "local changes") + " since startup"
+                + (lastWritten == null ? "" : ", for example in the file " + lastWritten);
+    }
+
+    public String copiesText() {
+        return Words.plainCount(files, "copy", "copies") + ", " + Words.bytes(bytes)
+                + (directory.isEmpty() ? "" : ", in " + directory);
+    }
+}

@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.volumes.kubernetes;
 
 import dev.lockstep.base.periodic.Periodic;
+import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.disk.state.PodFiles;
 import dev.lockstep.interfaces.volumes.Mounts;
 import dev.lockstep.interfaces.volumes.VolumeName;
@@ -54,8 +55,6 @@ public final class KubernetesDriver implements AutoCloseable {
     /// The line that was last written to the readiness file. Only the readiness loop accesses this field.
     private String readiness = "";
 
-    /// The machine and the directories that the driver uses.
-    ///
     /// @param node the name of this machine in Kubernetes
     /// @param kubelet the kubelet's root directory
     /// @param folder the replicated folder
@@ -64,12 +63,6 @@ public final class KubernetesDriver implements AutoCloseable {
     /// @param readiness the file that the readiness probe reads, which is deleted with the container; it contains
     ///     `ready` or the reason why the pod is not ready
     public record Site(String node, Path kubelet, Path folder, PodFiles handed, Path run, Path readiness) {}
-
-    @FunctionalInterface
-    private interface Chore {
-        /// @return the pause before the next call of this method
-        Duration round() throws IOException, InterruptedException;
-    }
 
     /// @param failed receives an unexpected exception from one of the loops
     public KubernetesDriver(
@@ -185,11 +178,14 @@ public final class KubernetesDriver implements AutoCloseable {
     }
 
     /// Creates a loop that retries after a failure. A failure that repeats is logged only once.
-    private static Periodic loop(String name, Chore chore, Consumer<Throwable> failed) {
+    ///
+    /// @param chore runs one round and returns the pause before the next
+    private static Periodic loop(
+            String name, Polling.Attempt<Duration, IOException> chore, Consumer<Throwable> failed) {
         AtomicReference<String> logged = new AtomicReference<>("");
         Periodic.Round round = () -> {
             try {
-                Duration pause = chore.round();
+                Duration pause = chore.run();
                 logged.set("");
                 return Optional.of(pause);
             } catch (PodNode.NotRunning reportedAsReadiness) {

@@ -8,8 +8,6 @@ import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.Provenance;
-import dev.lockstep.disk.content.ContentStore;
-import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.replication.order.OrderedDirectories;
 import dev.lockstep.replication.scan.observed.FolderRules;
@@ -19,7 +17,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.jspecify.annotations.Nullable;
 
 /// Looks up the catalog paths of entries, and the ordered directories that contain them. The results are cached
 /// until the next commit. Only the control loop uses this class.
@@ -28,8 +25,7 @@ public final class AgreedPaths {
     private static final int DIRECTORY_BYTES = 80;
 
     private final Catalog catalog;
-    private final FolderIndex index;
-    private final ContentStore contents;
+    private final FolderStores stores;
 
     private final OrderedDirectories<EntryId> ordered;
     private final Map<EntryId, RelativePath> directories = new HashMap<>();
@@ -45,8 +41,7 @@ public final class AgreedPaths {
 
     public AgreedPaths(FolderStores stores, FolderRules rules) {
         this.catalog = stores.catalog();
-        this.index = stores.index();
-        this.contents = stores.contents();
+        this.stores = stores;
 
         this.ordered = new OrderedDirectories<>(new AgreedNames(catalog), () -> committed.orElseGet(rules::ordered));
     }
@@ -80,7 +75,7 @@ public final class AgreedPaths {
         if (!list.equals(committedContent)) {
             committedContent = list;
             committed = list.map(content -> content instanceof Content.File file
-                            ? contents.inline().get(file.digest())
+                            ? stores.contents().inline().get(file.digest())
                             : null)
                     .map(OrderedDirectories.Listed::parse);
         }
@@ -92,7 +87,6 @@ public final class AgreedPaths {
         return directory(entry.parent()).map(directory -> directory.child(entry.name()));
     }
 
-    /// Returns the path of a directory, built on the cached path of its nearest known ancestor.
     private Optional<RelativePath> directory(EntryId id) {
         RelativePath known = id.equals(EntryId.ROOT) ? RelativePath.ROOT : directories.get(id);
         return known != null ? Optional.of(known) : catalog.read(view -> lookUp(view, id));
@@ -133,13 +127,13 @@ public final class AgreedPaths {
     /// hash as a key. Returns empty if the entry is a deleted directory, because no change waits for the removal
     /// of an empty directory.
     public OptionalInt orderedKey(EntryId id) {
-        Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(id));
-        IndexRecord record = entry == null ? index.main(id) : null;
+        Entry entry = catalog.entry(id);
+        IndexRecord record = entry == null ? stores.index().main(id) : null;
         Optional<RelativePath> path = entry != null
                 ? of(entry)
                 : Optional.ofNullable(record)
                         .filter(one -> !one.content().isDirectory())
-                        .map(index::path);
+                        .map(stores.index()::path);
         return path.flatMap(this::orderedAbove)
                 .map(directory -> OptionalInt.of(DeferredEntries.key(directory, entry != null && isLog(entry))))
                 .orElse(OptionalInt.empty());

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.replica.core;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
@@ -58,7 +59,6 @@ public final class DeferredEntries {
     /// by the node that proposed the files.
     private final Map<Optional<NodeId>, DirectoriesAbove<RelativePath>> predecessors = new HashMap<>();
 
-    /// The deferred entries that are in ordered directories.
     private final SpillingSet<InDirectory> ordered;
     /// The position after which the next entries are loaded from disk; null once the last entry has been loaded.
     private @Nullable Position cursor;
@@ -71,8 +71,6 @@ public final class DeferredEntries {
 
     private long awaited;
 
-    /// The sort key of a deferred entry.
-    ///
     /// @param revision the log position of the entry's last change, see [CommitPositions]
     public record Position(Revision revision, EntryId id) implements Comparable<Position> {
         static final Position START = new Position(Revision.NONE, EntryId.ROOT);
@@ -101,13 +99,11 @@ public final class DeferredEntries {
         NONE,
         /// Only later deletions wait for the entry. This value is used if the entry is a symlink.
         DELETIONS,
-        /// Later deletions and symlinks wait until the entry is written to the folder, see
-        /// [Arrivals#isLacking].
+        /// Later deletions and symlinks wait until the entry is written to the folder, see [Arrivals#isLacking].
         DELETIONS_AND_SYMLINKS;
 
         private static final List<Followers> ALL = List.of(values());
 
-        /// @param entry the catalog entry, or null if it was deleted
         public static Followers of(@Nullable Entry entry, @Nullable IndexRecord record) {
             return Arrivals.isLacking(entry, record)
                     ? DELETIONS_AND_SYMLINKS
@@ -137,7 +133,6 @@ public final class DeferredEntries {
             return position.id();
         }
 
-        /// Returns the log index of the entry's first commit that is not in the folder; 0 if it is unknown.
         long logIndex() {
             return since.map(RemoteChange.Since::logIndex).orElse(0L);
         }
@@ -352,6 +347,7 @@ public final class DeferredEntries {
                 shown = shown.parent();
             }
             put(out, shown.toBytes(), Limits.PATH_BYTES_MAX);
+            put(out, Bytes.utf8(problem.code().text()), REASON_BYTES_MAX);
             put(out, Bytes.utf8(problem.reason()), REASON_BYTES_MAX);
         });
     }
@@ -370,7 +366,8 @@ public final class DeferredEntries {
         Followers followers = Followers.ALL.get(in.get());
         OptionalInt ordered = in.get() == 1 ? OptionalInt.of(in.getInt()) : OptionalInt.empty();
         Optional<Problem> refusal = in.hasRemaining()
-                ? Optional.of(new Problem(RelativePath.of(get(in)), get(in).toUtf8()))
+                ? Optional.of(
+                        new Problem(RelativePath.of(get(in)), ErrorCode.parse(get(in).toUtf8()), get(in).toUtf8()))
                 : Optional.empty();
         return new Deferred(position, since, followers, ordered, refusal);
     }

@@ -2,10 +2,9 @@ package dev.lockstep.replication.replica.core;
 
 import static dev.lockstep.replication.replica.core.RemoteChange.Suspended.DOWNLOADING;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Problem;
-import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.disk.content.space.InsufficientSpace;
 import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.OrderRules;
 import java.util.Comparator;
@@ -74,17 +73,17 @@ public final class StepRetries {
         return failures.computeIfAbsent(key, _ -> new Failure());
     }
 
-    public void explain(RetryKey key, RelativePath path, String reason) {
+    public void explain(RetryKey key, Problem problem) {
         Failure failure = failure(key);
         isAnyExplained = true;
         failure.explainedNanos = OptionalLong.of(failure.explainedNanos.orElseGet(clock));
-        failure.problem = Optional.of(new Problem(path, reason)).filter(_ -> failure.count > 0);
+        failure.problem = Optional.of(problem).filter(_ -> failure.count > 0);
     }
 
-    public boolean isExplained(RetryKey key, String reason) {
+    public boolean isExplained(RetryKey key, ErrorCode code) {
         return failures.getOrDefault(key, NONE)
                 .problem
-                .filter(one -> one.reason().equals(reason))
+                .filter(one -> one.code() == code)
                 .isPresent();
     }
 
@@ -105,8 +104,7 @@ public final class StepRetries {
 
     /// Converts the last error of a failed reconciliation step into the reason why its change is held back.
     public HoldReason obstacle(RetryKey key) {
-        Optional<Problem> problem = failures.getOrDefault(key, NONE).problem;
-        if (problem.isPresent() && InsufficientSpace.isNamedBy(problem.get().reason())) {
+        if (isExplained(key, ErrorCode.NO_SPACE)) {
             return HoldReason.NO_SPACE;
         }
         return isFailing(key) ? HoldReason.UNWRITABLE : HoldReason.FETCHING;
@@ -195,7 +193,6 @@ public final class StepRetries {
         failures.remove(key);
     }
 
-    /// Returns the nanoseconds until the next retry is due; [Long#MAX_VALUE] if no retry is scheduled.
     public long restNanos() {
         long nowNanos = clock.getAsLong();
         long rest = Long.MAX_VALUE;

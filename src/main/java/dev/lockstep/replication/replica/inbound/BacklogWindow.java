@@ -6,7 +6,6 @@ import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.order.HoldReason;
@@ -54,7 +53,6 @@ public final class BacklogWindow implements TurnTaker {
     private static final long PAUSE_NANOS_MAX = 300_000_000_000L;
 
     private final FolderTrees trees;
-    private final Catalog catalog;
 
     private final Backlog backlog;
     private final IncomingChanges incoming;
@@ -84,7 +82,6 @@ public final class BacklogWindow implements TurnTaker {
     ///     until then, because the scan may find that the folder already has the files
     public BacklogWindow(FolderTrees trees, Steps steps, PlacementProblems problems, BooleanSupplier isFirstScanDone) {
         this.trees = trees;
-        this.catalog = trees.catalog();
 
         this.backlog = trees.backlog();
         this.incoming = trees.incoming();
@@ -158,14 +155,15 @@ public final class BacklogWindow implements TurnTaker {
         Map<EntryId, Optional<RelativePath>> directories = new HashMap<>();
         for (Position position : entries.subList(Math.min(entries.size(), entriesMax), entries.size())) {
             EntryId id = position.id();
-            Entry entry = catalog.read(view -> view.entry(id));
+            Entry entry = trees.catalog().entry(id);
             Optional<RelativePath> directory = entry == null
                             || !(entry.content() instanceof Content.File)
                             || incoming.since(id) == null
                             || steps.isFailing(id)
                     ? Optional.empty()
                     : directories.computeIfAbsent(
-                            entry.parent(), parent -> catalog.read(view -> Optional.ofNullable(view.path(parent))));
+                            entry.parent(),
+                            parent -> trees.catalog().read(view -> Optional.ofNullable(view.path(parent))));
             incoming.defer(takeOut(position, entry, problems.refusal(id)), directory);
         }
     }
@@ -181,10 +179,7 @@ public final class BacklogWindow implements TurnTaker {
                 .filter(id ->
                         trees.index().of(id).stream().map(IndexRecord::inode).allMatch(this::isUnchanged))
                 .map(id -> new Position(
-                        incoming.range(
-                                        id,
-                                        () -> catalog.<@Nullable Entry>read(view -> view.entry(id)),
-                                        backlog.handledIndex())
+                        incoming.range(id, () -> trees.catalog().entry(id), backlog.handledIndex())
                                 .last(),
                         id))
                 .sorted()
@@ -269,7 +264,7 @@ public final class BacklogWindow implements TurnTaker {
         for (Position position : blocked) {
             EntryId id = position.id();
             Optional<Problem> refusal = problems.refusal(id);
-            Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(id));
+            Entry entry = trees.catalog().entry(id);
             boolean isLink = entry != null && entry.content() instanceof Content.Symlink;
             if (isLink
                     ? ++links > entriesMax / 8

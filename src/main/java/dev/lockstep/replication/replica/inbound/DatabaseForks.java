@@ -62,7 +62,7 @@ public final class DatabaseForks {
     public boolean mayDisplace(Item database, Entry entry) {
         Winner winner = winner(database, entry);
         return claimed(database, entry, winner)
-                .filter(latest -> !isInUse(latest)
+                .filter(latest -> !latest.isDatabaseInUse()
                         || latest.by().node().equals(cluster.node())
                         || isSilent(latest.by().node(), winner))
                 .isPresent();
@@ -99,7 +99,7 @@ public final class DatabaseForks {
                         .read(view -> Optional.ofNullable(view.entry(entry))
                                 .filter(one -> !one.isConflictCopy())
                                 .flatMap(view::latest)))
-                .filter(DatabaseForks::isInUse)
+                .filter(HistoryRecord::isDatabaseInUse)
                 .map(latest -> latest.by().node())
                 .orElse(null);
         if (writer == null) {
@@ -113,10 +113,6 @@ public final class DatabaseForks {
                         : cluster.peers().probe(writer))
                 .whenComplete((_, silent) ->
                         loop.execute(silent != null ? request : () -> decided.complete(Optional.of(refused))));
-    }
-
-    private static boolean isInUse(HistoryRecord latest) {
-        return latest.isDatabase() && latest.state().orElseThrow().provenance().isUnfinished();
     }
 
     private Winner winner(Item database, Entry entry) {

@@ -1,9 +1,13 @@
 package dev.lockstep.replication.replica.inbound;
 
+import dev.lockstep.base.failure.Causes;
+import dev.lockstep.base.failure.ErrorCode;
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.HeapBudget;
+import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.Staging;
@@ -58,7 +62,6 @@ public final class Fetches {
     private long arrivedBytes;
     private long handledIndex;
 
-    /// @param keys the [StepRetries] keys of the reconciliation steps that are waiting for this download
     private record Wanted(RelativePath path, Set<RetryKey> keys) {}
 
     public Fetches(ContentStore contents, PeerContents peers, StepRetries retries, Background background) {
@@ -78,8 +81,6 @@ public final class Fetches {
         return wanted != null;
     }
 
-    /// Returns whether further downloads of small files are paused until the files that have arrived are written
-    /// to the folder.
     boolean isWaitingForPlan() {
         return arrivedBytes > 0 && !small.isEmpty();
     }
@@ -119,7 +120,7 @@ public final class Fetches {
             copying.remove(key);
             if (refused.isPresent()) {
                 retries.failed(key);
-                retries.explain(key, path, String.valueOf(refused.get().getMessage()));
+                retries.explain(key, new Problem(path, ErrorCode.of(refused.get()), Causes.message(refused.get())));
             } else {
                 copy.made();
                 retries.retryNow(key);
@@ -127,8 +128,6 @@ public final class Fetches {
         });
     }
 
-    /// Queues a file content for download. The request is ignored if the queue [is full][#isFull] and does not
-    /// already contain the content.
     void fetch(Content.File content, RelativePath path, RetryKey key) {
         fetch(content, path, key, SmallContents.EACH_BYTES_MAX);
     }
@@ -158,11 +157,7 @@ public final class Fetches {
     }
 
     private boolean hasFreeSpace() {
-        try {
-            return contents.fits(HeapBudget.INCOMING_CONTENTS.bytes());
-        } catch (IOException unknown) {
-            return false;
-        }
+        return Io.orElse(() -> contents.fits(HeapBudget.INCOMING_CONTENTS.bytes()), false);
     }
 
     /// Starts the queued downloads. Call this after each reconciliation plan.
@@ -197,20 +192,19 @@ public final class Fetches {
             var _ = peers.fetch(content, Optional.of(wanted.path()))
                     .whenComplete((_, failure) -> background.loop().execute(() -> {
                         aloneInFlight--;
-                        reason(content, failure)
-                                .ifPresent(
-                                        why -> wanted.keys().forEach(one -> retries.explain(one, wanted.path(), why)));
+                        problem(content, wanted.path(), failure)
+                                .ifPresent(why -> wanted.keys().forEach(one -> retries.explain(one, why)));
                         ended(content, failure == null);
                         request();
                     }));
         }
     }
 
-    /// Returns the error message for a failed download if a user has to fix the cause. Otherwise returns empty.
-    private Optional<String> reason(Content.File content, @Nullable Throwable failure) {
+    /// Returns the problem of a failed download if a user has to fix the cause. Otherwise returns empty.
+    private Optional<Problem> problem(Content.File content, RelativePath path, @Nullable Throwable failure) {
         return failure != null && contents.lost().contains(content)
-                ? Optional.of(NOBODY)
-                : WriteRefused.reason(failure);
+                ? Optional.of(new Problem(path, NOBODY))
+                : WriteRefused.reason(failure).map(why -> new Problem(path, ErrorCode.of(failure), why));
     }
 
     private void take(List<Content.File> group, Map<Digest, Bytes> found) {

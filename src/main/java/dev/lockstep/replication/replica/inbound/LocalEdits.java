@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Finds the entries that differ from the catalog only because of a local edit. Committing a large file can take
 /// indefinitely long, so a caller that waits for incoming changes must skip these entries. Only the control loop
@@ -44,13 +43,13 @@ public record LocalEdits(Catalog catalog, FolderIndex index, Observation observa
                 || !observation.isDiffering(record.inode())) {
             return false;
         }
-        Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(id));
+        Entry entry = catalog.entry(id);
         return entry != null && entry.revision().equals(record.revision());
     }
 
     private Stream<EntryId> entries(Problem file) {
         return Stream.concat(
                 Optional.ofNullable(index.at(file.path())).map(IndexRecord::id).stream(),
-                catalog.read(view -> view.find(file.path())).map(Entry::id).stream());
+                catalog.find(file.path()).map(Entry::id).stream());
     }
 }

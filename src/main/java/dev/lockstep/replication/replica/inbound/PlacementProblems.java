@@ -1,5 +1,6 @@
 package dev.lockstep.replication.replica.inbound;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Limits;
@@ -16,16 +17,11 @@ import java.util.stream.Stream;
 /// Explains why a committed entry has not been written to the folder yet, and whether the delay is likely to end
 /// by itself. This class changes no state. Only the control loop uses it.
 public record PlacementProblems(FolderTrees trees, StepRetries retries, PlacingOrder order, LocalEdits edits) {
-    static final String OPEN = "a program has it open for writing";
 
-    private static final String BEHIND = "it waits for ";
-
-    /// Returns whether the entry is waiting for a program to close its file.
-    ///
-    /// @param refusal the result of [#refusal] for the entry
     public boolean isOpen(EntryId id, Optional<Problem> refusal) {
-        return retries.isExplained(RetryKey.of(id), OPEN)
-                || refusal.filter(problem -> problem.reason().equals(OPEN)).isPresent();
+        return retries.isExplained(RetryKey.of(id), ErrorCode.FILE_OPEN)
+                || refusal.filter(problem -> problem.code() == ErrorCode.FILE_OPEN)
+                        .isPresent();
     }
 
     /// Returns whether the entry is likely to be written to the folder soon. An error that has lasted less than
@@ -53,8 +49,6 @@ public record PlacementProblems(FolderTrees trees, StepRetries retries, PlacingO
         return lowest;
     }
 
-    /// Returns some of the reasons why entries that were committed up to `logIndex` cannot be written to the
-    /// folder, sorted by path.
     public List<Problem> refusals(long logIndex, Set<EntryId> waiting) {
         return !isAnyRefused()
                 ? List.of()
@@ -98,9 +92,11 @@ public record PlacementProblems(FolderTrees trees, StepRetries retries, PlacingO
                         .held(id)
                         .map(one -> new Problem(
                                 one.change().path(),
-                                cause.reason().startsWith(BEHIND)
+                                ErrorCode.BLOCKED,
+                                cause.code() == ErrorCode.BLOCKED
                                         ? cause.reason()
-                                        : BEHIND + cause.path() + ", which cannot be placed: " + cause.reason())));
+                                        : "it waits for " + cause.path() + ", which cannot be placed: "
+                                                + cause.reason())));
     }
 
     private Optional<Problem> ownRefusal(EntryId id) {
@@ -114,8 +110,6 @@ public record PlacementProblems(FolderTrees trees, StepRetries retries, PlacingO
         return retries.isAnyExplained() || trees.incoming().deferred().isAnyRefused();
     }
 
-    /// Returns the entries that cannot be written to the folder, followed by the entries that are blocked behind
-    /// them.
     public List<Problem> unplaceable(int limit) {
         List<Problem> own = retries.problems(limit);
         Stream<Problem> behind = isAnyRefused()

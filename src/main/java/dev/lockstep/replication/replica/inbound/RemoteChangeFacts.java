@@ -12,7 +12,6 @@ import dev.lockstep.base.model.naming.LockFiles;
 import dev.lockstep.base.model.naming.Rotation;
 import dev.lockstep.disk.ignore.IgnoreRules;
 import dev.lockstep.disk.index.DiskName;
-import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.order.Completion;
@@ -50,7 +49,6 @@ import org.jspecify.annotations.Nullable;
 final class RemoteChangeFacts {
     private final FolderTrees trees;
     private final Backlog backlog;
-    private final FolderIndex index;
     private final Observation observation;
     private final Reconciler.Plan plan;
     private final PlacingOrder conditions;
@@ -64,7 +62,6 @@ final class RemoteChangeFacts {
     RemoteChangeFacts(FolderTrees trees, Reconciler.Plan plan, PlacingOrder conditions, long nowNanos) {
         this.trees = trees;
         this.backlog = trees.backlog();
-        this.index = trees.index();
         this.observation = trees.observation();
         this.plan = plan;
         this.conditions = conditions;
@@ -84,8 +81,6 @@ final class RemoteChangeFacts {
         return deferredHeads;
     }
 
-    /// Describes the pending change of an entry.
-    ///
     /// @return empty if the folder already has the entry's changes, or if the changes are not subject to ordering
     Optional<PendingChange<Lacking>> describe(Lacking lacking) {
         Entry entry = lacking.entry();
@@ -147,7 +142,7 @@ final class RemoteChangeFacts {
             return entry != null
                     || (record != null && !record.content().isDirectory() && observation.item(record.inode()) != null);
         }
-        return !record.content().equals(entry.content()) || !UpToDate.hasPath(record, entry, index::main);
+        return !record.content().equals(entry.content()) || !UpToDate.hasPath(record, entry, trees.index()::main);
     }
 
     private ChangeKind kind(Lacking lacking, Entry entry, boolean isOrdered) {
@@ -171,7 +166,7 @@ final class RemoteChangeFacts {
         if (record == null) {
             return ChangeKind.NEW_FILE;
         }
-        if (!UpToDate.hasPath(record, entry, index::main)) {
+        if (!UpToDate.hasPath(record, entry, trees.index()::main)) {
             return Rotation.is(record.diskName().name(), entry.name())
                     ? ChangeKind.OTHER
                     : isOrdered ? ChangeKind.EDIT : ChangeKind.NEW_FILE;
@@ -187,8 +182,6 @@ final class RemoteChangeFacts {
                 : ChangeKind.DELETION;
     }
 
-    /// Returns whether a new catalog entry has taken over the name of the deleted file, or the name of a deleted
-    /// directory above the file.
     private boolean isWanted(IndexRecord gone) {
         Inode inode = gone.diskName().directory();
         Boolean isAbove = wanted.get(inode);
@@ -196,7 +189,7 @@ final class RemoteChangeFacts {
             return isAbove;
         }
         IndexRecord directory = directoryRecords
-                .computeIfAbsent(inode, _ -> Optional.ofNullable(index.record(inode)))
+                .computeIfAbsent(inode, _ -> Optional.ofNullable(trees.index().record(inode)))
                 .orElse(null);
         if (directory != null && entry(directory.id()) == null) {
             wanted.put(inode, false);
@@ -287,7 +280,8 @@ final class RemoteChangeFacts {
                             || observation.isLost(record.inode())
                             || undecided.contains(record.inode()));
         }
-        IndexRecord parent = entry.parent().equals(EntryId.ROOT) ? null : index.main(entry.parent());
+        IndexRecord parent =
+                entry.parent().equals(EntryId.ROOT) ? null : trees.index().main(entry.parent());
         if (parent == null && !entry.parent().equals(EntryId.ROOT)) {
             return false;
         }
@@ -296,8 +290,7 @@ final class RemoteChangeFacts {
         return undecided.contains(name) || (occupant != null && observation.isDiffering(occupant.inode()));
     }
 
-    /// Returns a reason to hold back the change if it may have to wait for backlog entries that are not in
-    /// memory.
+    /// Returns a reason to hold back the change if it may have to wait for backlog entries that are not in memory.
     private Optional<Obstacle> inBacklog(PendingChange<Lacking> change) {
         DeferredEntries deferred = backlog.incoming().deferred();
         if (backlog.isComplete() && deferred.isEmpty()) {

@@ -1,8 +1,10 @@
 package dev.lockstep.replication.replica.inbound;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.space.InsufficientSpace;
@@ -74,9 +76,6 @@ public final class StepOutcomes {
         scans.made(directory);
     }
 
-    /// Updates the backlog after a reconciliation step has succeeded, or schedules a retry after the step has
-    /// failed.
-    ///
     /// @return whether the step has changed the folder in a way that may enable other steps
     boolean ended(Step step, StepResult result) {
         RetryKey key = RetryKey.of(step);
@@ -116,7 +115,7 @@ public final class StepOutcomes {
             }
             case StepResult.Changed(RelativePath path) -> {
                 if (scans.isLeftOut(path)) {
-                    failed(key, path, "an ignored file already exists at this path");
+                    failed(key, new Problem(path, "an ignored file already exists at this path"));
                 } else {
                     retries.failed(key);
                 }
@@ -128,8 +127,10 @@ public final class StepOutcomes {
                 needed.pauseIfFetched(missing.content(), key);
             }
             case StepResult.Pending() -> retries.failed(key);
-            case StepResult.Busy(RelativePath path) -> failed(key, path, PlacementProblems.OPEN);
-            case StepResult.Refused(RelativePath path, String reason) -> failed(key, path, withMissingInodes(reason));
+            case StepResult.Busy(RelativePath path) ->
+                failed(key, new Problem(path, ErrorCode.FILE_OPEN, "a program has it open for writing"));
+            case StepResult.Refused(RelativePath path, ErrorCode code, String reason) ->
+                failed(key, new Problem(path, code, code == ErrorCode.NO_SPACE ? withMissingInodes(reason) : reason));
         }
         return false;
     }
@@ -225,18 +226,16 @@ public final class StepOutcomes {
         }
     }
 
-    private void failed(RetryKey key, RelativePath path, String reason) {
+    private void failed(RetryKey key, Problem problem) {
         retries.failed(key);
-        retries.explain(key, path, reason);
+        retries.explain(key, problem);
     }
 
     /// Returns a more precise reason if the disk has run out of inodes. The kernel reports the same error for a
     /// lack of inodes as for a lack of free space.
     private String withMissingInodes(String reason) {
         try {
-            boolean lacksInodes =
-                    InsufficientSpace.isNamedBy(reason) && contents.room().files() == 0;
-            return lacksInodes ? String.valueOf(InsufficientSpace.forInodes().getMessage()) : reason;
+            return contents.room().files() == 0 ? InsufficientSpace.forInodes().detail() : reason;
         } catch (IOException unknown) {
             return reason;
         }

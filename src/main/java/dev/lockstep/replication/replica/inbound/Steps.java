@@ -1,5 +1,6 @@
 package dev.lockstep.replication.replica.inbound;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
@@ -68,9 +69,6 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
 
     /// The settings for two optimizations: not listing a directory that was just created, and removing a large
     /// directory with one rename.
-    ///
-    /// @param watchEmpty see `FolderReplica.Watching`
-    /// @param wholeTreeFilesMin see `FolderReplica.Thresholds`
     public record Shortcuts(Predicate<RelativePath> watchEmpty, int wholeTreeFilesMin) {}
 
     public Steps(
@@ -275,8 +273,6 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
                     && needed.isLacking(create.entry());
         }
 
-        /// Tries to run a reconciliation step.
-        ///
         /// @return the reason why the entry is still pending. Empty if the entry is complete, or if no other
         ///     change has to wait for the entry
         private Optional<HoldReason> attempt(Step step, PendingChange<RemoteChange.Lacking> change) {
@@ -500,7 +496,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
 
     @Override
     public boolean isOpen(EntryId id) {
-        return retries.isExplained(RetryKey.of(id), PlacementProblems.OPEN);
+        return retries.isExplained(RetryKey.of(id), ErrorCode.FILE_OPEN);
     }
 
     /// Starts downloading the files that the last reconciliation plan needed, and discards state that is no

@@ -52,7 +52,6 @@ public final class LocalChangePolicy implements TurnTaker {
     private static final Logger log = LoggerFactory.getLogger(LocalChangePolicy.class);
 
     private final FolderTrees trees;
-    private final Catalog catalog;
     private final UndoneFiles undone;
     private final UnheldContents lost;
     private final Background background;
@@ -83,7 +82,6 @@ public final class LocalChangePolicy implements TurnTaker {
     public LocalChangePolicy(
             FolderTrees trees, UndoneFiles undone, UnheldContents lost, Background background, LongSupplier clock) {
         this.trees = trees;
-        this.catalog = trees.catalog();
         this.undone = undone;
         this.lost = lost;
         this.background = background;
@@ -128,20 +126,19 @@ public final class LocalChangePolicy implements TurnTaker {
             return null;
         }
         Entry entry = put.entry().isPresent()
-                ? catalog.read(view -> view.entry(put.entry().get()))
+                ? trees.catalog().read(view -> view.entry(put.entry().get()))
                 : namesake(proposed);
         return entry != null && lost.contains(entry.content()) ? entry : null;
     }
 
-    /// For a new local file, returns the catalog entry with the same path, provided that the entry is not in the
-    /// folder yet. Returns null if there is no such entry, or if the file or the entry is a directory.
     private @Nullable Entry namesake(Step.ProposedChange proposed) {
         if (!(proposed.change().first() instanceof Change.Put put)
                 || put.entry().isPresent()
                 || put.content().isDirectory()) {
             return null;
         }
-        return catalog.read(view -> view.find(put.entryPath().path()))
+        return trees.catalog()
+                .find(put.entryPath().path())
                 .filter(entry -> !entry.content().isDirectory() && trees.index().main(entry.id()) == null)
                 .orElse(null);
     }
@@ -168,8 +165,6 @@ public final class LocalChangePolicy implements TurnTaker {
                 .execute(() -> group.forEach(proposed -> then.decided(proposed, Optional.of(outcome(proposed)))));
     }
 
-    /// Returns the version of a file or symlink that a change has written. Returns empty for any other kind of
-    /// change.
     private Optional<UndoneFiles.Written> version(Step.ProposedChange proposed) {
         if (!(proposed.change().first() instanceof Change.Put put)
                 || put.content().isDirectory()) {
@@ -182,10 +177,10 @@ public final class LocalChangePolicy implements TurnTaker {
         Content held = before == null ? null : before.content();
         boolean isCommitted = before != null && before.revision().logIndex() > 0;
         Content live = put.entry()
-                .map(id -> catalog.<@Nullable Entry>read(view -> view.entry(id)))
+                .map(id -> trees.catalog().entry(id))
                 .map(Entry::content)
                 .orElse(null);
-        RelativePath historyPath = catalog.read(view -> pathInCatalog(view, put.entryPath()));
+        RelativePath historyPath = trees.catalog().read(view -> pathInCatalog(view, put.entryPath()));
         return Optional.of(
                 new UndoneFiles.Written(path, historyPath, file, isCommitted ? held : live, isCommitted ? null : held));
     }

@@ -6,7 +6,6 @@ import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.recovery.FirstTurn;
 import dev.lockstep.replication.replica.recovery.FolderAge;
 import dev.lockstep.replication.scan.Scans;
-import dev.lockstep.replication.scan.observed.DeletionGuard;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class OlderDisks implements TurnTaker {
     private final FolderTrees trees;
     private final FolderAge age;
-    private final DeletionGuard guard;
     private final Scans scans;
     private final OpenProposals proposals;
     private final LocalChangePolicy localChanges;
@@ -53,7 +51,6 @@ public final class OlderDisks implements TurnTaker {
             Supplier<CompletableFuture<Void>> barrier) {
         this.trees = trees;
         this.age = age;
-        this.guard = trees.disk().guard();
         this.scans = scans;
         this.proposals = proposals;
         this.localChanges = localChanges;
@@ -94,7 +91,7 @@ public final class OlderDisks implements TurnTaker {
         age.older().values().stream()
                 .filter(disk -> disk.isRecorded() && !isRestoreOrdered)
                 .findFirst()
-                .ifPresent(disk -> guard.haltForAge(disk.top()));
+                .ifPresent(disk -> trees.disk().guard().haltForAge(disk.top()));
     }
 
     @Override
@@ -155,10 +152,10 @@ public final class OlderDisks implements TurnTaker {
 
     /// Brings the outdated disks up to date, but keeps the edits that users made on those disks.
     public void restore() {
-        if (guard.isHaltedForAge()) {
+        if (trees.disk().guard().isHaltedForAge()) {
             known = Set.copyOf(age.older().keySet());
             isRestoreOrdered = true;
-            guard.endHaltForAge();
+            trees.disk().guard().endHaltForAge();
         }
     }
 
@@ -168,7 +165,7 @@ public final class OlderDisks implements TurnTaker {
         known = Set.of();
         isRestoreOrdered = false;
         endRestore();
-        guard.endHaltForAge();
+        trees.disk().guard().endHaltForAge();
         trees.backlog().requestPlan();
     }
 }

@@ -20,7 +20,6 @@ import dev.lockstep.replication.order.PendingChange;
 import dev.lockstep.replication.propose.Proposer;
 import dev.lockstep.replication.reconcile.ProposedFiles;
 import dev.lockstep.replication.reconcile.Step;
-import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.StageTimes;
 import dev.lockstep.replication.replica.core.TurnTaker;
@@ -50,7 +49,6 @@ public final class OpenProposals implements TurnTaker {
     static final int PENDING_MAX = 1024;
 
     private final FolderTrees trees;
-    private final Backlog backlog;
     private final Scans scans;
     private final StageTimes times;
     private final Proposer proposer;
@@ -74,14 +72,13 @@ public final class OpenProposals implements TurnTaker {
             ProposedContents contents,
             LocalChangePolicy localChanges) {
         this.trees = trees;
-        this.backlog = trees.backlog();
         this.scans = scans;
         this.times = times;
         this.proposer = proposer;
         this.contents = contents;
         this.copies = contents.copies();
         this.localChanges = localChanges;
-        this.records = new Outcomes(trees.catalog(), trees.index(), trees.observation(), backlog);
+        this.records = new Outcomes(trees.catalog(), trees.index(), trees.observation(), trees.backlog());
         this.conflicts = new OwnConflicts(
                 trees.catalog(), trees.index().conflicts(), deletion -> request(deletion, Requested.byNobody()));
         this.undecided = new UndecidedChanges(trees, scans, times, records);
@@ -167,7 +164,7 @@ public final class OpenProposals implements TurnTaker {
                 || contents.lacksLease(change)
                 || paths.stream().anyMatch(path -> !scans.compareWithRecord(path))) {
             requested.decided().complete(Optional.empty());
-            backlog.requestPlan();
+            trees.backlog().requestPlan();
         } else {
             request(change, requested);
         }
@@ -201,7 +198,7 @@ public final class OpenProposals implements TurnTaker {
 
     @Override
     public void step(long nowNanos) {
-        boolean isAllPlanned = !backlog.isPlanDue()
+        boolean isAllPlanned = !trees.backlog().isPlanDue()
                 && trees.outgoing().toCompare().isEmpty()
                 && trees.outgoing().parked().isEmpty();
         if (!queued.isEmpty() || !sent.isEmpty() || isAnyEarlier() || copies.isAwaitingSession()) {
@@ -240,8 +237,6 @@ public final class OpenProposals implements TurnTaker {
 
     // --- outcomes ---
 
-    /// Resumes the work that the previous run left unfinished: pending proposals, and deletions of redundant
-    /// conflict copies.
     public void resume(List<ProposalRecord> before) {
         earlier.resume(before);
         conflicts.resume();
@@ -279,7 +274,7 @@ public final class OpenProposals implements TurnTaker {
     private void sessionLost() {
         copies.sessionLost();
         queued.withdrawAll();
-        backlog.requestPlan();
+        trees.backlog().requestPlan();
     }
 
     /// Resolves all proposals from earlier sessions. Once a new session is open, each such proposal has either

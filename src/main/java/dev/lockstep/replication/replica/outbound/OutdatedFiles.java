@@ -61,7 +61,6 @@ final class OutdatedFiles {
     private final SpillingSet<EntryId> discarded;
     private long readIndex;
 
-    /// @param after the last name that was read from the directory; null if none was read yet
     private record ListedUpTo(EntryId directory, @Nullable Name after) {}
 
     /// @param disks the older disks by device number; must not be empty
@@ -208,7 +207,7 @@ final class OutdatedFiles {
     }
 
     private Revision lastChange(EntryId id) {
-        Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(id));
+        Entry entry = catalog.entry(id);
         return entry == null ? Revision.NONE : entry.changed();
     }
 

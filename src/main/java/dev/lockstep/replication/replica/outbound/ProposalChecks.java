@@ -94,18 +94,11 @@ public final class ProposalChecks {
         return obstacles;
     }
 
-    /// Returns whether a change in the group affects a path on an unmounted disk, or reuses the name of a file
-    /// whose deletion is halted.
     private boolean isOnHaltedName(List<Step.ProposedChange> group) {
-        for (Step.ProposedChange proposed : group) {
-            for (IndexRecord agreed : proposed.agreed()) {
-                if (trees.locations().obstacle(agreed.diskName()) != null
-                        || (guard.haltReason() != null && guard.isKept(agreed.diskName(), agreed.inode()))) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return group.stream()
+                .flatMap(proposed -> proposed.agreed().stream())
+                .anyMatch(agreed -> trees.locations().obstacle(agreed.diskName()) != null
+                        || (guard.haltReason() != null && guard.isKept(agreed.diskName(), agreed.inode())));
     }
 
     /// Returns whether a symlink was replaced after it was scanned, and if so, requests another scan of the path.

@@ -17,16 +17,13 @@ import dev.lockstep.replication.order.UnplannedChanges;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Reconciler;
 import dev.lockstep.replication.reconcile.Step;
-import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.StageTimes;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.recovery.FirstTurn;
-import dev.lockstep.replication.scan.CloseOrder;
 import dev.lockstep.replication.scan.ClosedFile;
 import dev.lockstep.replication.scan.LocalChange;
 import dev.lockstep.replication.scan.LocalChange.Held;
-import dev.lockstep.replication.scan.observed.Observation;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -62,10 +59,7 @@ public final class ProposalGate implements TurnTaker {
     private static final int PAUSE = 10;
 
     private final FolderTrees trees;
-    private final Backlog backlog;
-    private final Observation observation;
     private final StageTimes times;
-    private final CloseOrder order;
     private final OpenProposals proposals;
     private final LocalChangeFacts changes;
     private final ProposalChecks checks;
@@ -94,8 +88,7 @@ public final class ProposalGate implements TurnTaker {
         /// their renames and deletions, see [Reconciler.Scope].
         private final Set<Inode> held = new HashSet<>();
 
-        /// For each directory, the sequence number of the first deletion in or below it. See
-        /// [PlannedChanges].
+        /// For each directory, the sequence number of the first deletion in or below it. See [PlannedChanges].
         private final DirectoriesAbove<Long> deletions = new DirectoriesAbove<>();
 
         private final Set<Inode> due = new LinkedHashSet<>();
@@ -115,10 +108,7 @@ public final class ProposalGate implements TurnTaker {
             FirstTurn first,
             OlderDisks older) {
         this.trees = trees;
-        this.backlog = trees.backlog();
-        this.observation = trees.observation();
         this.times = times;
-        this.order = changes.order();
         this.proposals = proposals;
         this.changes = changes;
         this.checks = checks;
@@ -130,7 +120,7 @@ public final class ProposalGate implements TurnTaker {
     public void step(long nowNanos) {
         if (restNanos(nowNanos) == 0) {
             nextNanos = OptionalLong.empty();
-            backlog.requestPlan();
+            trees.backlog().requestPlan();
         }
     }
 
@@ -160,7 +150,8 @@ public final class ProposalGate implements TurnTaker {
                 .collect(Collectors.groupingBy(directory -> directory, TreeMap::new, Collectors.counting()))
                 .entrySet()
                 .stream()
-                .filter(directory -> 4 * directory.getValue() >= observation.items())
+                .filter(directory ->
+                        4 * directory.getValue() >= trees.observation().items())
                 .max(Map.Entry.comparingByValue())
                 .map(largest -> changes.relaxed().split(largest.getKey()))
                 .orElse(false);
@@ -278,7 +269,7 @@ public final class ProposalGate implements TurnTaker {
                 nowNanos);
         boolean isFinal = !isFollowed
                 && round.isQuiet()
-                && observation.isComplete()
+                && trees.observation().isComplete()
                 && proposals.files().isEmpty()
                 && first.isCaughtUp();
         Set<Inode> timed = new HashSet<>();
@@ -335,7 +326,7 @@ public final class ProposalGate implements TurnTaker {
         if (trees.disk().guard().isHaltedForAge()) {
             return Optional.of(change.heldBy(HoldReason.HALTED));
         }
-        boolean isLate = !observation.isComplete() && OrderRules.isOverdue(change, nowNanos);
+        boolean isLate = !trees.observation().isComplete() && OrderRules.isOverdue(change, nowNanos);
         IndexRecord record = isLate || plan.isPartial() ? trees.index().record(change.subject()) : null;
         if (record != null
                 && plan.isPartial()
@@ -347,7 +338,6 @@ public final class ProposalGate implements TurnTaker {
         return Optional.of(record != null && isLate ? waiting.with(PendingChange.Pace.SLOW) : waiting);
     }
 
-    /// Remembers the changes that are held back, and schedules their next check.
     private void followUp(ProposalRound round, Selection selected, boolean isFinal, long begunNanos) {
         Map<Inode, Held> verdicts = new HashMap<>();
         Set<Inode> withoutStep = new HashSet<>();
@@ -370,19 +360,20 @@ public final class ProposalGate implements TurnTaker {
             }
             if ((cause == HoldReason.UNREAD_WRITES || cause == HoldReason.SKIPPED_VERSIONS)
                     && one.change().kind() != ChangeKind.SKIPPED) {
-                order.overlaps(one.change().path());
+                changes.order().overlaps(one.change().path());
             }
             if (cause == HoldReason.NOT_PLANNED
                     || (cause == HoldReason.UNSCANNED && one.change().ordered().isPresent())) {
                 // The scan has postponed reading a newer version of this file. The held-back change may depend on
                 // that version, so read it now.
-                order.hurry(one.change().path());
+                changes.order().hurry(one.change().path());
             }
         }
         verdicts.remove(LocalChangeFacts.NO_FILE);
         trees.outgoing().hold(verdicts);
-        backlog.requestPlanIf(
-                unplanned.update(withoutStep, observation.isComplete(), isFinal && !isAnyUnconfirmed, begunNanos));
+        trees.backlog()
+                .requestPlanIf(unplanned.update(
+                        withoutStep, trees.observation().isComplete(), isFinal && !isAnyUnconfirmed, begunNanos));
         long nowNanos = times.nowNanos();
         wastedNanos = unscanned < CROWD / 4
                 ? 0

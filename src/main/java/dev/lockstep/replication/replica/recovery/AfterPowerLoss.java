@@ -1,10 +1,10 @@
 package dev.lockstep.replication.replica.recovery;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
-import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.model.naming.LockFiles;
@@ -34,7 +34,6 @@ import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.UndoneCodec;
 import dev.lockstep.replication.scan.compare.Background;
 import dev.lockstep.replication.scan.observed.Observation;
-import dev.lockstep.replication.transfer.PeerContents;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -87,14 +86,13 @@ public final class AfterPowerLoss {
     private static final int FETCH_SECONDS_MAX = 30;
 
     private final PowerLoss loss;
-    private final NodeId self;
+    private final ClusterLink cluster;
     private final Catalog catalog;
     private final FolderIndex index;
     private final Observation observation;
     private final FolderRoot folder;
     private final Locations locations;
     private final ContentStore contents;
-    private final PeerContents peers;
     private final LostDirectories directories;
     private final WaitingChanges waiting;
     private final UndoneFiles undone;
@@ -126,7 +124,6 @@ public final class AfterPowerLoss {
     private record Diagnosis(
             @Nullable IndexRecord base, Optional<HistoryRecord> revision, Fate fate, boolean isNamedByProgram) {}
 
-    /// What happens to the content of a file that the power loss may have damaged.
     private enum Fate {
         /// A program wrote the content. The file stays in the folder and is proposed as an edit.
         EDIT,
@@ -134,8 +131,7 @@ public final class AfterPowerLoss {
         /// has been copied to the history. This value is also used for a new file that matches no catalog
         /// entry, although nothing overwrites such a file.
         REPLACED,
-        /// The content is unknown and could not be copied to the history. It is kept as a conflict copy
-        /// instead.
+        /// The content is unknown and could not be copied to the history. It is kept as a conflict copy instead.
         CONFLICT_COPY
     }
 
@@ -144,7 +140,7 @@ public final class AfterPowerLoss {
         this.waiting = waiting;
         this.undone = stores.undone();
         this.loss = loss;
-        this.self = cluster.node();
+        this.cluster = cluster;
         this.catalog = trees.catalog();
         this.index = trees.index();
         this.observation = trees.observation();
@@ -152,7 +148,6 @@ public final class AfterPowerLoss {
         this.folder = stores.root();
         this.locations = trees.locations();
         this.contents = stores.contents();
-        this.peers = cluster.peers();
         this.directories = new LostDirectories(catalog, index, observation, loss.syncedIndex());
     }
 
@@ -237,7 +232,7 @@ public final class AfterPowerLoss {
                 && waiting.hasContent(item)
                 && revisions(EntryId.ROOT, file.path(), item.stamp()).stream()
                         .noneMatch(one -> one.revision().logIndex() > loss.syncedIndex()
-                                && one.by().node().equals(self))
+                                && one.by().node().equals(cluster.node()))
                 && !isMerged(file);
     }
 
@@ -280,7 +275,7 @@ public final class AfterPowerLoss {
         Item item = file.item();
 
         boolean isCommitted = revision.filter(one -> one.revision().logIndex() > loss.syncedIndex())
-                .filter(one -> one.by().node().equals(self) || isContentOf(one, item))
+                .filter(one -> one.by().node().equals(cluster.node()) || isContentOf(one, item))
                 .isPresent();
         return waiting.hasContent(item)
                 ? !isCommitted && !isMerged(file)
@@ -293,13 +288,11 @@ public final class AfterPowerLoss {
     /// that this node has written does not qualify, because its mtime differs from its ctime.
     private boolean isDatabase(Doubtful file) {
         Stamp stamp = file.item().stamp();
-        try {
-            return stamp.mtimeNanos() == stamp.ctimeNanos()
-                    && DatabaseFiles.isPossibleSize(stamp.sizeBytes())
-                    && new DatabaseFiles(folder, file.path()).exists();
-        } catch (IOException unreadable) {
-            return false;
-        }
+        return Io.orElse(
+                () -> stamp.mtimeNanos() == stamp.ctimeNanos()
+                        && DatabaseFiles.isPossibleSize(stamp.sizeBytes())
+                        && new DatabaseFiles(folder, file.path()).exists(),
+                false);
     }
 
     /// Corrects the index records of the changed files, so that reconciliation reverts the damage and proposes
@@ -445,7 +438,7 @@ public final class AfterPowerLoss {
     }
 
     private boolean isChangedSince(IndexRecord record) {
-        Entry entry = catalog.<@Nullable Entry>read(view -> view.entry(record.id()));
+        Entry entry = catalog.entry(record.id());
         return entry == null || entry.changed().logIndex() > loss.syncedIndex();
     }
 
@@ -489,11 +482,22 @@ public final class AfterPowerLoss {
             // conflict.
             return;
         }
+        boolean mayBeRewritten = isChangedSince(record) && !isDurableAsCommitted(record);
         if (!hasExistedInThisRun(record)
-                && (isChangedSince(record) || isTouched(record.stamp()) || isDirectoryTouched(record))) {
+                && (mayBeRewritten || isTouched(record.stamp()) || isDirectoryTouched(record))) {
             index.remove(record.inode());
             observation.refresh(record.inode());
         }
+    }
+
+    /// Returns whether the commits since the last checkpoint have only caught up with a file that was already
+    /// durable. This node then had no reason to write the file again.
+    private boolean isDurableAsCommitted(IndexRecord record) {
+        Entry entry = catalog.entry(record.id());
+        return waiting.wasDurable(record)
+                && entry != null
+                && entry.revision().equals(record.revision())
+                && Objects.equals(catalog.read(view -> view.path(record.id())), locations.path(record.diskName()));
     }
 
     /// Returns whether this node has found or written a missing file since the power loss, so that only a program
@@ -516,11 +520,9 @@ public final class AfterPowerLoss {
     private boolean isDirectoryTouched(IndexRecord record) {
         IndexRecord above = index.record(record.diskName().directory());
         RelativePath path = locations.path(record.diskName());
-        try {
-            return path == null ? above == null || isDirectoryTouched(above) : mayHaveLostNames(path.parent());
-        } catch (IOException unreadable) {
-            return true;
-        }
+        return Io.orElse(
+                () -> path == null ? above == null || isDirectoryTouched(above) : mayHaveLostNames(path.parent()),
+                true);
     }
 
     /// Returns whether files may have been added to or removed from a directory between the last checkpoint and
@@ -667,7 +669,7 @@ public final class AfterPowerLoss {
             if (own != null) {
                 return found;
             }
-            Futures.await(peers.fetch(whole, Optional.empty()), Duration.ofSeconds(FETCH_SECONDS_MAX));
+            Futures.await(cluster.peers().fetch(whole, Optional.empty()), Duration.ofSeconds(FETCH_SECONDS_MAX));
             Optional<HistoryRecord> proven = revision(item, path);
             if (!found.get().isCurrent()) {
                 contents.staged().moveToHistory(whole.digest());

@@ -7,9 +7,9 @@ import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.MountedDisks;
 import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.HistoryNotes;
 import dev.lockstep.disk.index.Inode;
-import dev.lockstep.disk.index.SyncNotes;
 import dev.lockstep.replication.replica.core.FolderStores;
 import java.util.Collections;
 import java.util.HashMap;
@@ -36,8 +36,7 @@ public final class FolderAge {
     private static final Logger log = LoggerFactory.getLogger(FolderAge.class);
 
     private final FolderRoot root;
-    private final SyncNotes notes;
-    private final HistoryNotes history;
+    private final FolderIndex index;
     private final String cluster;
     private final NodeId node;
     /// The disks that are older than the folder index, by device number. Their generation numbers are not
@@ -63,8 +62,7 @@ public final class FolderAge {
 
     public FolderAge(FolderStores stores, String cluster, NodeId node) {
         this.root = stores.root();
-        this.notes = stores.index().notes();
-        this.history = stores.index().historyNotes();
+        this.index = stores.index();
         this.cluster = cluster;
         this.node = node;
     }
@@ -97,7 +95,7 @@ public final class FolderAge {
     private void check(long device, RelativePath top, Optional<Note> note) {
         Long known = expected.get(device);
         boolean isFirst = known == null;
-        OptionalLong generation = known == null ? notes.generation(device) : OptionalLong.of(known);
+        OptionalLong generation = known == null ? index.notes().generation(device) : OptionalLong.of(known);
         Optional<Note> own = note.filter(one -> one.node().equals(node.value()));
         expected.put(device, generation.orElse(0));
         if (generation.isEmpty()) {
@@ -110,8 +108,6 @@ public final class FolderAge {
         }
     }
 
-    /// Reads the extended attribute with a disk's generation number. Returns empty if the attribute is missing,
-    /// is invalid, or belongs to another cluster.
     private Optional<Note> read(RelativePath top) throws FolderException {
         Bytes text = root.ageNote(top);
         Matcher found = FORM.matcher(text == null ? "" : text.toUtf8());
@@ -138,10 +134,10 @@ public final class FolderAge {
 
     /// Accepts the outdated disks, so that they are treated as up to date from now on.
     public void accept() {
-        if (history.get(HistoryNotes.ERASED) > 0) {
+        if (index.historyNotes().get(HistoryNotes.ERASED) > 0) {
             // An outdated disk may contain versions that `lockstep erase` has removed, so all erasures have to
             // run again.
-            history.set(HistoryNotes.ERASED, 0);
+            index.historyNotes().set(HistoryNotes.ERASED, 0);
         }
         older.keySet().forEach(device -> expect(device, 0));
         older.clear();
@@ -200,7 +196,7 @@ public final class FolderAge {
     }
 
     private void expect(long device, long generation) {
-        notes.setGeneration(device, generation);
+        index.notes().setGeneration(device, generation);
         expected.put(device, generation);
     }
 }

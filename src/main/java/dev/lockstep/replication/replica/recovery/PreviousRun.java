@@ -7,6 +7,4 @@ import java.util.Optional;
 /// @param syncedIndex the log index of the last checkpoint (sync point); 0 if there was none
 /// @param wasKilled whether the node exited without a clean shutdown
 /// @param syncedNanos a time shortly before the last checkpoint, in nanoseconds since 1970
-public record PreviousRun(long syncedIndex, boolean wasKilled, long syncedNanos, Optional<PowerLoss> powerLoss) {
-    public static final PreviousRun NONE = new PreviousRun(0, false, 0, Optional.empty());
-}
+public record PreviousRun(long syncedIndex, boolean wasKilled, long syncedNanos, Optional<PowerLoss> powerLoss) {}

@@ -63,7 +63,7 @@ public final class SyncPoints implements TurnTaker {
     private long lastNanos;
     private boolean isSyncing;
     /// The reason why the last sync failed; null if it succeeded.
-    private volatile @Nullable String failure;
+    private volatile @Nullable IOException failure;
 
     /// The recovery information that each checkpoint stores in addition to the file contents.
     public static final class Notes {
@@ -120,7 +120,7 @@ public final class SyncPoints implements TurnTaker {
 
     /// Returns the reason why the last sync to disk failed, or empty if it succeeded. While syncs fail, a power
     /// loss could destroy the newest revisions on this node and leave only older revisions.
-    public Optional<String> failure() {
+    public Optional<IOException> failure() {
         return Optional.ofNullable(failure);
     }
 
@@ -257,7 +257,7 @@ public final class SyncPoints implements TurnTaker {
 
     private void ended(Point point, Optional<IOException> refusal) {
         isSyncing = false;
-        failure = refusal.map(Throwable::getMessage).orElse(null);
+        failure = refusal.orElse(null);
         lastNanos = clock.getAsLong();
         if (refusal.isEmpty()) {
             syncedIndex = point.logIndex();

@@ -4,6 +4,7 @@ import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Checksum;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
@@ -22,10 +23,10 @@ public final class WaitingChanges {
     private final FolderIndex index;
     private final Observation observation;
     private Set<Long> noted;
-    /// Checksums of the file names that had an uncommitted edit at the last call of [#write]. `syncedRewritten`
-    /// is the subset whose edits have been synced to disk. Only that subset is stored in the folder index.
-    private Set<Long> rewritten = Set.of();
-    private Set<Long> syncedRewritten = Set.of();
+    /// The notes from the last call of [#write] that are true only after a sync to disk. `syncedClaims` is the
+    /// subset for which that sync has succeeded. Only that subset is stored in the folder index.
+    private Set<Long> claims = Set.of();
+    private Set<Long> syncedClaims = Set.of();
     private long seenChanges;
 
     private enum Part {
@@ -33,6 +34,7 @@ public final class WaitingChanges {
         NAME,
         ATTRIBUTES,
         MISSING,
+        DURABLE,
         /// A program's edit of the file with this name has been synced to disk. Any later content under the
         /// same name is treated as a continuation of that edit.
         REWRITTEN
@@ -49,7 +51,7 @@ public final class WaitingChanges {
     /// Returns whether the set of uncommitted changes may differ from the stored set, so that [#write] has to be
     /// called.
     boolean mayHaveChanged() {
-        return observation.changes() != seenChanges || !noted.containsAll(syncedRewritten);
+        return observation.changes() != seenChanges || !noted.containsAll(syncedClaims);
     }
 
     /// Stores checksums of the current uncommitted changes in the folder index, replacing the previous checksums.
@@ -59,14 +61,14 @@ public final class WaitingChanges {
     boolean write() {
         seenChanges = observation.changes();
         Set<Long> now = new HashSet<>();
-        Set<Long> names = new HashSet<>();
+        Set<Long> claimed = new HashSet<>();
         for (Inode file : observation.differing()) {
-            note(file, now, names);
+            note(file, now, claimed);
         }
-        boolean isAnyNew = !syncedRewritten.containsAll(names);
-        rewritten = names;
-        syncedRewritten = names.stream().filter(syncedRewritten::contains).collect(Collectors.toSet());
-        now.addAll(syncedRewritten);
+        boolean isAnyNew = !syncedClaims.containsAll(claimed);
+        claims = claimed;
+        syncedClaims = claimed.stream().filter(syncedClaims::contains).collect(Collectors.toSet());
+        now.addAll(syncedClaims);
         boolean isChanged = !now.equals(noted);
         if (isChanged) {
             noted = now;
@@ -75,18 +77,19 @@ public final class WaitingChanges {
         return isChanged || isAnyNew;
     }
 
-    private void note(Inode file, Set<Long> notes, Set<Long> names) {
+    private void note(Inode file, Set<Long> notes, Set<Long> claimed) {
         Item item = observation.item(file);
         if (item == null) {
             notes.add(missing(file));
             return;
         }
+        claimed.add(name(Part.DURABLE, file, item.diskName()));
         // A new file has no index record, so note its name, its attributes and its content. If the file gets
         // committed, it has an index record after the restart, and any of the three may differ from that
         // record.
         IndexRecord record = index.record(file);
         if (record == null || !item.diskName().equals(record.diskName())) {
-            notes.add(name(item));
+            notes.add(name(Part.NAME, file, item.diskName()));
         }
         if (item.isRead() && (record == null || !item.attributes().equals(record.attributes()))) {
             notes.add(attributes(item));
@@ -98,13 +101,13 @@ public final class WaitingChanges {
         if (base != null
                 && !item.content().isDirectory()
                 && !(item.isRead() && item.content().equals(base.content()))) {
-            names.add(rewritten(item, base));
+            claimed.add(rewritten(item, base));
         }
     }
 
     /// Reports that the sync to disk that followed [#write] has succeeded.
     void synced() {
-        syncedRewritten = rewritten;
+        syncedClaims = claims;
     }
 
     // --- after a power loss ---
@@ -121,7 +124,12 @@ public final class WaitingChanges {
     }
 
     boolean hasName(Item item) {
-        return noted.contains(name(item));
+        return noted.contains(name(Part.NAME, item.inode(), item.diskName()));
+    }
+
+    /// Returns whether the file was synced to disk under its recorded name while its change waited for the commit.
+    boolean wasDurable(IndexRecord record) {
+        return noted.contains(name(Part.DURABLE, record.inode(), record.diskName()));
     }
 
     boolean hasAttributes(Item item) {
@@ -138,10 +146,8 @@ public final class WaitingChanges {
         return of(Part.CONTENT, item.inode()).add(item.content()).value();
     }
 
-    private static long name(Item item) {
-        return add(of(Part.NAME, item.inode()), item.diskName().directory())
-                .add(item.diskName().name().bytes())
-                .value();
+    private static long name(Part part, Inode file, DiskName name) {
+        return add(of(part, file), name.directory()).add(name.name().bytes()).value();
     }
 
     private static long attributes(Item item) {

@@ -88,8 +88,7 @@ public record DatabaseRecognition(ObservedFolder folder, BooleanSupplier isAgree
         return isReceived;
     }
 
-    /// Returns the name under which programs use a database. The companions are beside only one of its hard
-    /// links.
+    /// Returns the name under which programs use a database. The companions are beside only one of its hard links.
     RelativePath usedName(RelativePath path, Item file) throws IOException {
         for (IndexRecord link :
                 file.stamp().links() > 1 ? folder.index().names(file.inode()) : List.<IndexRecord>of()) {
@@ -109,7 +108,7 @@ public record DatabaseRecognition(ObservedFolder folder, BooleanSupplier isAgree
         return !folder.rules().isPlain(database) && isAgreed.getAsBoolean();
     }
 
-    static Optional<RelativePath> databaseOf(RelativePath companion) {
+    public static Optional<RelativePath> databaseOf(RelativePath companion) {
         return companion.isRoot()
                 ? Optional.empty()
                 : CompanionFile.databaseOf(companion.name())

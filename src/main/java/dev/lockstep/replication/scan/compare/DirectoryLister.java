@@ -15,6 +15,7 @@ import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.disk.sqlite.CompanionFile;
 import dev.lockstep.replication.order.Completion;
@@ -36,9 +37,7 @@ public record DirectoryLister(
         IgnoredPaths rules,
         StampProof proof,
         UnprotectedDatabases databases) {
-    /// The names in a directory that have to be compared with the index.
-    ///
-    /// @param unnameable one example of a name in the directory that cannot be replicated; empty if there is none
+    /// @param unnameable an example of a name in the directory that cannot be replicated
     public record ListedNames(PendingNames names, Optional<Bytes> unnameable) {}
 
     /// Signals that a directory is too large to be listed in the control loop.
@@ -100,9 +99,7 @@ public record DirectoryLister(
                 lister.root.look(path, this::take);
             } catch (FolderException refused) {
                 // If the directory no longer exists, the code below reports all its indexed files as missing.
-                if (!isGone(refused)) {
-                    throw refused;
-                }
+                refused.rethrowUnless(Errno.NOT_FOUND, Errno.NOT_DIRECTORY, Errno.LOOP);
             }
             unseen.keySet().forEach(names::addOther);
             if (unseenSum != 0) {
@@ -169,29 +166,11 @@ public record DirectoryLister(
             try (var _ = lister.root.stay()) {
                 for (Cursor<IndexRecord> records = lister.index.children(directory); records.hasNext(); ) {
                     Name name = records.next().diskName().name();
-                    if (!exists(name)) {
+                    if (lister.root.stat(path.child(name)) == null) {
                         names.addOther(name);
                     }
                 }
             }
-        }
-
-        private boolean exists(Name name) throws FolderException {
-            try {
-                return lister.root.stat(path.child(name)) != null;
-            } catch (FolderException refused) {
-                if (isGone(refused)) {
-                    return false;
-                }
-                throw refused;
-            }
-        }
-
-        private static boolean isGone(FolderException refused) {
-            return switch (refused.errno()) {
-                case NOT_FOUND, NOT_DIRECTORY, LOOP -> true;
-                default -> false;
-            };
         }
 
         private static long hash(Name name) {

@@ -1,6 +1,7 @@
 package dev.lockstep.replication.scan.compare;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
@@ -10,7 +11,6 @@ import dev.lockstep.base.model.naming.LockFiles;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
-import dev.lockstep.disk.folder.MountedDisks;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.ignore.IgnoredPaths;
@@ -65,7 +65,6 @@ public final class FolderScanner {
 
     private final Semaphore largeReads = new Semaphore(LARGE_AT_ONCE_MAX);
     private final FolderRoot root;
-    private final MountedDisks disks;
     private final FolderIndex index;
     private final Observation observation;
     private final Owners owners;
@@ -76,6 +75,7 @@ public final class FolderScanner {
     private final OpenFiles open;
     private final LiveDatabases databases;
     private final PathProbe probe;
+    private final DroppedBits droppedBits;
     private final ProposedFiles undecided;
     private final List<RelativePath> otherLinks = new ArrayList<>();
 
@@ -86,11 +86,9 @@ public final class FolderScanner {
     private final Map<RelativePath, Inode> directories = new HashMap<>();
     private boolean isAnsweringRequests;
 
-    /// @param contents receives the bytes of small changed files
     public FolderScanner(ObservedFolder folder, SmallContents contents, StampProof proof, LiveDatabases databases) {
         this.databases = databases;
         this.root = folder.root();
-        this.disks = root.disks();
         this.index = folder.index();
         this.observation = folder.observation();
         this.owners = folder.owners();
@@ -98,13 +96,13 @@ public final class FolderScanner {
         this.rules = folder.rules();
         this.reader = new FileReader(root, owners.xattrs(), SmallContents.EACH_BYTES_MAX);
         this.proof = proof;
+        this.droppedBits = new DroppedBits(folder);
         this.open = new OpenFiles(root);
         this.undecided = folder.undecided();
 
         this.probe = new PathProbe(folder, this);
     }
 
-    /// The reason why a path is compared.
     public enum Cause {
         EVENT,
         /// A file was renamed to the path. If the file matches its index record, the rename was made by this
@@ -120,6 +118,10 @@ public final class FolderScanner {
         /// The path was found by a rescan rather than through an inotify event. A program may still be
         /// writing to a changed file.
         SCAN
+    }
+
+    public DroppedBits droppedBits() {
+        return droppedBits;
     }
 
     public PathProbe probe() {
@@ -211,13 +213,9 @@ public final class FolderScanner {
         }
     }
 
-    private interface Comparison {
-        ScanResult run() throws IOException;
-    }
-
-    private static ScanResult guarded(Comparison comparison) {
+    private static ScanResult guarded(Io.Supplier<ScanResult> comparison) {
         try {
-            return comparison.run();
+            return comparison.get();
         } catch (FolderException refused) {
             return switch (refused.errno()) {
                 // The path was removed or replaced between two system calls.
@@ -230,7 +228,6 @@ public final class FolderScanner {
         }
     }
 
-    /// Returns the [DiskName] (parent inode and name) of the path, or null if the parent directory is missing.
     private @Nullable DiskName diskName(RelativePath path) throws IOException {
         Inode directory = directory(path.parent());
         return directory == null ? null : new DiskName(directory, path.name());
@@ -280,12 +277,13 @@ public final class FolderScanner {
         boolean isMoved = now != null && !now.diskName().equals(diskName);
         return recorded == null || isMoved || !recorded.content().isDirectory()
                 ? root.stat(path)
-                : disks.stat(
-                        root,
-                        path,
-                        recorded.stamp(),
-                        diskName.directory().device(),
-                        () -> index.holdsAny(recorded.inode()));
+                : root.disks()
+                        .stat(
+                                root,
+                                path,
+                                recorded.stamp(),
+                                diskName.directory().device(),
+                                () -> index.holdsAny(recorded.inode()));
     }
 
     private ScanResult compare(RelativePath path, DiskName diskName, Cause cause, boolean mayGrow) throws IOException {
@@ -404,6 +402,7 @@ public final class FolderScanner {
                 && stamp.isSameInode(record.stamp())
                 && stamp.isAllowedAs(record.stamp());
         see(inode, diskName, new Content.Directory(), record != null && isSame ? record.stamp() : stamp);
+        droppedBits.scanned(inode);
         return new ScanResult.Compared();
     }
 
@@ -492,7 +491,6 @@ public final class FolderScanner {
         return known != null && known.isRead() && !known.content().equals(record.content());
     }
 
-    /// Records the scan result for a file whose content is known to match its index record.
     private void seeUnchanged(RelativePath path, IndexRecord record, DiskName diskName, Stamp stamp, Cause cause)
             throws IOException {
         Inode inode = record.inode();
@@ -523,8 +521,6 @@ public final class FolderScanner {
         return earlier;
     }
 
-    /// Returns the index record of the file. If the file has no record, returns the record of the file that
-    /// previously had the same name.
     private @Nullable IndexRecord base(Inode inode, DiskName diskName) {
         IndexRecord record = index.record(inode);
         return record != null ? record : index.at(diskName);
@@ -645,7 +641,6 @@ public final class FolderScanner {
         }
     }
 
-    /// Discards the scan result and the cached bytes of a file, if [Observation#unsee] allows it.
     public boolean unsee(RelativePath path, Item item) {
         boolean isDiscarded = observation.unsee(item);
         if (isDiscarded) {
@@ -659,8 +654,6 @@ public final class FolderScanner {
         readFiles.put(path, read);
     }
 
-    /// Returns true if the path has neither an unproposed change nor a pending proposal, according to the scans
-    /// so far.
     public boolean isAsRecorded(RelativePath path) {
         try {
             DiskName diskName = diskName(path);
@@ -680,7 +673,6 @@ public final class FolderScanner {
         return directory == null ? null : observation.at(new DiskName(directory, path.name()));
     }
 
-    /// Returns the directory that was found at the path since [#begin], or null if none was found.
     public @Nullable Inode directoryAt(RelativePath path) {
         return path.isRoot() ? Inode.ROOT : directories.get(path);
     }

@@ -180,18 +180,15 @@ public final class LiveDatabases {
         }
     }
 
-    /// Passes on the paths that are due for a scan.
     public void takeDue(Consumer<RelativePath> scan) {
         long nowNanos = clock.getAsLong();
         due.entrySet().removeIf(one -> {
             boolean isDue = one.getValue() - nowNanos <= 0;
             if (isDue) {
-
                 RelativePath path = pathOf(one.getKey());
                 Stream.of(path, one.getKey().path).distinct().forEach(scan);
                 // Companions that an older release has replicated leave the folder index.
-                CompanionFile.namesBeside(path.name()).stream()
-                        .map(path.parent()::child)
+                CompanionFile.pathsBeside(path)
                         .filter(old -> folder.index().at(old) != null)
                         .forEach(scan);
             }
@@ -213,8 +210,7 @@ public final class LiveDatabases {
                 item == null ? null : folder.observation().path(item.diskName()), one.path);
     }
 
-    /// Returns the databases with transactions that are not committed, and how many nanoseconds those have
-    /// waited.
+    /// Returns the databases with transactions that are not committed, and how many nanoseconds those have waited.
     public Map<RelativePath, Long> unsent() {
         Map<RelativePath, Long> unsent = new TreeMap<>();
         for (Database one : databases.values()) {

@@ -61,7 +61,10 @@ public final class UnprotectedDatabases {
         open.stream().limit(CANDIDATES_MAX).forEach(candidates::add);
         List<Problem> found = new ArrayList<>();
         candidates.removeIf(path -> !examine(path).map(found::add).orElse(false));
-        return found;
+        return found.stream()
+                .filter(one -> found.stream()
+                        .noneMatch(outer -> !outer.equals(one) && one.path().startsWith(outer.path())))
+                .toList();
     }
 
     private Optional<Problem> examine(RelativePath path) {

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.scan.observed;
 
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.MountedDisks;
@@ -32,7 +33,6 @@ public final class DeletionGuard {
     private static final long GONE_SUSPICIOUS = 100;
 
     private final FolderRoot root;
-    private final MountedDisks disks;
     private final FolderIndex index;
     /// The reason why all deletions are halted, or null. Unlike [#haltReason()], it does not cover unmounted
     /// disks.
@@ -43,12 +43,12 @@ public final class DeletionGuard {
     /// The reason for a halt that was caused by restoring the folder, or a disk inside it, to an older state;
     /// otherwise null.
     private @Nullable String older;
+    private ErrorCode haltCode = ErrorCode.OTHER;
     private long missing;
     private boolean isMassDeletionAllowed;
 
     public DeletionGuard(FolderRoot root, FolderIndex index) {
         this.root = root;
-        this.disks = root.disks();
         this.index = index;
     }
 
@@ -57,10 +57,15 @@ public final class DeletionGuard {
     @Nullable
     public String haltReason() {
         String reason = haltReason;
-        String away = reason == null ? disks.reason() : null;
+        String away = reason == null ? root.disks().reason() : null;
         return away == null
                 ? reason
                 : away + "; to delete the missing files on all nodes, run: lockstep resume --deletions";
+    }
+
+    /// Returns the code of [#haltReason()].
+    public ErrorCode haltCode() {
+        return haltReason == null && root.disks().reason() != null ? ErrorCode.FILES_MISSING : haltCode;
     }
 
     /// Returns the number of missing entries that have caused deletions to be halted, or 0 if there is no such
@@ -72,7 +77,7 @@ public final class DeletionGuard {
     /// Allows the next scan to treat all missing files as deleted, however many there are. Only an
     /// administrator's command calls this.
     public void resume() {
-        disks.accept(RelativePath.ROOT);
+        root.disks().accept(RelativePath.ROOT);
         isMassDeletionAllowed = true;
         massDeletion = null;
     }
@@ -127,7 +132,7 @@ public final class DeletionGuard {
     }
 
     public boolean isHalted(Inode gone) {
-        IndexRecord record = disks.reason() == null ? null : index.record(gone);
+        IndexRecord record = root.disks().reason() == null ? null : index.record(gone);
         return haltReason != null || (record != null && isAway(record));
     }
 
@@ -165,7 +170,7 @@ public final class DeletionGuard {
             RelativePath path = index.path(top);
             MountedDisks.MountChange change = new MountedDisks.MountChange(
                     before, deviceAbove(gone), top.diskName().directory().device());
-            return path == null || disks.treatAsDeletion(root, path, change);
+            return path == null || root.disks().treatAsDeletion(root, path, change);
         } catch (IOException unreadable) {
             return false;
         }
@@ -189,6 +194,7 @@ public final class DeletionGuard {
     private void check() {
         String problem = identityProblem();
         haltReason = problem != null ? problem : older != null ? older : massDeletion;
+        haltCode = problem == null && older == null && massDeletion != null ? ErrorCode.FILES_MISSING : ErrorCode.OTHER;
     }
 
     private @Nullable String identityProblem() {

@@ -28,7 +28,6 @@ import org.slf4j.LoggerFactory;
 public final class FolderRules implements IgnoredPaths {
     public static final Name PLAIN = Name.of(".lockstepplain");
 
-    /// The names of the rule files in the root of the folder.
     public static final Set<Name> FILES = Set.of(IgnoreRules.FILE, GeneratedFiles.FILE, OrderedDirectories.FILE, PLAIN);
 
     public static final RelativePath PATH = RelativePath.ROOT.child(IgnoreRules.FILE);
@@ -36,6 +35,7 @@ public final class FolderRules implements IgnoredPaths {
     private static final Logger log = LoggerFactory.getLogger(FolderRules.class);
 
     private final FolderRoot root;
+    private final Runnable changed;
     private volatile IgnoreRules rules = IgnoreRules.NONE;
     private volatile GeneratedFiles generated = new GeneratedFiles(Bytes.EMPTY);
     private volatile OrderedDirectories.Listed ordered = OrderedDirectories.Listed.parse(Bytes.EMPTY);
@@ -46,13 +46,13 @@ public final class FolderRules implements IgnoredPaths {
     /// empty.
     private @Nullable Stamp stamp;
 
-    public FolderRules(FolderRoot root) {
+    /// @param changed runs when other ignore rules have taken effect
+    public FolderRules(FolderRoot root, Runnable changed) {
+        this.changed = changed;
         this.root = root;
     }
 
-    /// Reads the rule files again.
-    ///
-    /// @return whether the ignore rules have changed
+    /// Reads the rule files again, and returns whether the ignore rules have changed.
     public boolean read() {
         readLists();
         try {
@@ -66,6 +66,7 @@ public final class FolderRules implements IgnoredPaths {
             }
             text = now;
             rules = IgnoreRules.parse(now);
+            changed.run();
         } catch (IOException unreadable) {
             // The old rules remain in effect, and the scan reports the file as unreadable.
             log.atDebug()

@@ -1,12 +1,12 @@
 package dev.lockstep.replication.scan.observed;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.reconcile.ProposedFiles;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// The folder as the control loop sees it, together with the rules that a scan applies to its files.
@@ -24,10 +24,6 @@ public record ObservedFolder(
 
     /// Returns null if the path does not exist or cannot be read. The scan of the path reports such an error.
     public @Nullable Stamp stat(RelativePath path) {
-        try {
-            return root.stat(path);
-        } catch (IOException unreadable) {
-            return null;
-        }
+        return Io.orNull(() -> root.stat(path));
     }
 }

@@ -1,6 +1,7 @@
 package dev.lockstep.cluster.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.lockstep.base.model.Member;
 import dev.lockstep.cluster.consensus.ratis.storage.LogEnds;
@@ -11,24 +12,31 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.awaitility.Awaitility;
@@ -37,6 +45,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests how a follower answers a leader that sends log entries or a snapshot.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
@@ -69,14 +79,12 @@ final class AppendedEntriesIT {
         Member first = cluster.founders().get(0);
         cluster.start(first);
         follower = ((RatisConsensus) cluster.log(first)).division;
-        server = StoredEntries.confirmedBy(
+        EntrySenders senders = new EntrySenders(new NetworkLinks(System::nanoTime));
+        server = new StoredEntries(
                 follower.getRaftServer(),
                 new ConfirmedEntries(
-                        first,
-                        cluster.port(first),
-                        new EntrySenders(new NetworkLinks(System::nanoTime)),
-                        LogEnds.read(home),
-                        new LostEntries(System::nanoTime)));
+                        first, cluster.port(first), senders, LogEnds.read(home), new LostEntries(System::nanoTime)),
+                senders);
     }
 
     private void awaitRelease() {
@@ -134,14 +142,7 @@ final class AppendedEntriesIT {
     @Test
     void resentRaftLogEntriesDoNotRevertALaterMembershipChange() throws IOException {
         mayWrite.countDown();
-        LogEntryProto members = LogEntryProto.newBuilder()
-                .setTerm(1)
-                .setIndex(2)
-                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
-                        .addAllPeers(cluster.founders().subList(0, 2).stream()
-                                .map(member -> RaftMembers.peer(member).getRaftPeerProto())
-                                .toList()))
-                .build();
+        LogEntryProto members = firstTwoFounders(1);
         var all = server.appendEntriesAsync(
                 request(1, 2).toBuilder().addEntries(members).build());
         assertThat(cluster.ended("the request with all entries", all)).isCompleted();
@@ -153,6 +154,223 @@ final class AppendedEntriesIT {
         assertThat(follower.getRaftConf().getCurrentPeers()).hasSize(2);
         assertThat(again.getMatchIndex()).isEqualTo(1);
         assertThat(again.getIsHearbeat()).isFalse();
+    }
+
+    @Test
+    void membershipChangeTakesEffectIfItReplacesAnUncommittedEntry() throws IOException {
+        mayWrite.countDown();
+        assertThat(cluster.ended("the first entries", server.appendEntriesAsync(request(1, 3))))
+                .isCompleted();
+
+        var replacement = server.appendEntriesAsync(
+                request(2, 2).toBuilder().addEntries(firstTwoFounders(2)).build());
+
+        assertThat(cluster.ended("the new entries", replacement).join().getMatchIndex())
+                .isEqualTo(2);
+        assertThat(follower.getRaftConf().getCurrentPeers()).hasSize(2);
+    }
+
+    @Test
+    void lateSnapshotDoesNotRevertALaterMembershipChange() throws IOException {
+        mayWrite.countDown();
+        var all = server.appendEntriesAsync(request(2, 2).toBuilder()
+                .addEntries(firstTwoFounders(2))
+                .setLeaderCommit(2)
+                .build());
+        assertThat(cluster.ended("the entries", all)).isCompleted();
+        LogEntryProto older = LogEntryProto.newBuilder()
+                .setIndex(1)
+                .setConfigurationEntry(founders(3))
+                .build();
+
+        for (int term : List.of(1, 2)) {
+            var _ = server.installSnapshot(emptySnapshot(term, term == 1 ? 5 : 1).toBuilder()
+                    .setLastRaftConfigurationLogEntryProto(older)
+                    .build());
+            assertThat(follower.getRaftConf().getCurrentPeers())
+                    .as("after a snapshot of term %d", term)
+                    .hasSize(2);
+        }
+    }
+
+    private LogEntryProto firstTwoFounders(int term) {
+        return LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(2)
+                .setConfigurationEntry(founders(2))
+                .build();
+    }
+
+    private RaftConfigurationProto founders(int count) {
+        return RaftConfigurationProto.newBuilder()
+                .addAllPeers(cluster.founders().subList(0, count).stream()
+                        .map(member -> RaftMembers.peer(member).getRaftPeerProto())
+                        .toList())
+                .build();
+    }
+
+    /// Ratis would drop the queued writes, and then fail on the segment that it has never created.
+    @Test
+    void followerInstallsASnapshotOnlyAfterItsQueuedWrites() throws IOException {
+        var _ = server.appendEntriesAsync(request(1, 2));
+        FutureTask<InstallSnapshotReplyProto> install = untilItWaits(() -> server.installSnapshot(emptySnapshot(1, 5)));
+        assertThat(install).isNotDone();
+        mayWrite.countDown();
+
+        cluster.await("the snapshot is loaded", () -> follower.getInfo().getLastAppliedIndex() == 5);
+        assertThat(cluster.ended("the next entries", server.appendEntriesAsync(request(1, 6, 8))))
+                .isCompleted();
+    }
+
+    /// The candidate knows of a promotion that this node has not received. It may need this vote.
+    @Test
+    void learnerVotesIfACandidateAsksIt() throws IOException {
+        mayWrite.countDown();
+        RaftConfigurationProto.Builder members = founders(3).toBuilder();
+        members.addListeners(RaftMembers.learner(cluster.founders().getFirst()).getRaftPeerProto())
+                .removePeers(0);
+        var demotion = server.appendEntriesAsync(request(1, 2).toBuilder()
+                .addEntries(LogEntryProto.newBuilder().setTerm(1).setIndex(2).setConfigurationEntry(members))
+                .build());
+        assertThat(cluster.ended("the demotion", demotion)).isCompleted();
+
+        for (boolean isPreVote : List.of(true, false)) {
+            RequestVoteReplyProto reply = server.requestVote(RequestVoteRequestProto.newBuilder()
+                    .setServerRequest(request(2, 0).getServerRequest())
+                    .setCandidateTerm(2)
+                    .setCandidateLastEntry(
+                            TermIndexProto.newBuilder().setTerm(1).setIndex(3))
+                    .setPreVote(isPreVote)
+                    .build());
+
+            assertThat(reply.getServerReply().getSuccess()).isTrue();
+            assertThat(follower.getInfo().isListener()).isTrue();
+        }
+    }
+
+    /// The second founder leads term 1 and is silent afterwards. It has promoted the third, which this node has missed.
+    @Test
+    void voterVotesOncePerTermForALearnerWithANewerLog() throws IOException {
+        mayWrite.countDown();
+        Member promoted = cluster.founders().getLast();
+        RaftConfigurationProto.Builder members = founders(2).toBuilder()
+                .addListeners(RaftMembers.learner(promoted).getRaftPeerProto());
+        var entries = server.appendEntriesAsync(request(1, 2).toBuilder()
+                .addEntries(LogEntryProto.newBuilder().setTerm(1).setIndex(2).setConfigurationEntry(members))
+                .build());
+        assertThat(cluster.ended("the entries", entries)).isCompleted();
+        cluster.await("the leader is given up", () -> follower.getInfo().getLeaderId() == null);
+
+        assertThat(isGranted(2, 2, false)).as("with a log that is not newer").isFalse();
+        assertThat(isGranted(2, 3, true)).as("before the election").isTrue();
+        assertThat(follower.getInfo().getCurrentTerm()).isEqualTo(1);
+        assertThat(isGranted(2, 3, false)).as("in the election").isTrue();
+        assertThat(follower.getRaftLog().loadMetadata())
+                .isEqualTo(RaftStorageMetadata.valueOf(2, RaftMembers.peerId(promoted)));
+        assertThat(isGranted(1, 3, false))
+                .as("as another candidate of that term")
+                .isFalse();
+    }
+
+    /// Asks for a vote in term 2, as the founder with the index `candidate`.
+    private boolean isGranted(int candidate, int lastIndex, boolean isPreVote) throws IOException {
+        return server.requestVote(RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(request(candidate, 0).getServerRequest())
+                        .setCandidateTerm(2)
+                        .setCandidateLastEntry(
+                                TermIndexProto.newBuilder().setTerm(1).setIndex(lastIndex))
+                        .setPreVote(isPreVote)
+                        .build())
+                .getServerReply()
+                .getSuccess();
+    }
+
+    /// The election timer does not fire while Ratis counts an operation as outstanding.
+    @Test
+    void snapshotPartThatIsOutOfOrderDoesNotPreventElections() {
+        mayWrite.countDown();
+        InstallSnapshotRequestProto.Builder part = emptySnapshot(1, 5).toBuilder();
+        part.getSnapshotChunkBuilder().setRequestIndex(1);
+
+        assertThatIOException().isThrownBy(() -> server.installSnapshot(part.build()));
+
+        assertThat(follower.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp())
+                .isZero();
+    }
+
+    /// Until Ratis has truncated the file, it reports the replaced entries as flushed.
+    @ParameterizedTest
+    @ValueSource(ints = {4, 2})
+    void followerDoesNotTakeReplacedEntriesOnItsDiskForTheNewOnes(int entriesBeforeThePause) throws IOException {
+        mayWrite.countDown();
+        assertThat(cluster.ended("the old entries", server.appendEntriesAsync(request(1, entriesBeforeThePause))))
+                .isCompleted();
+        AppendEntriesRequestProto replacing = request(2, 2, 4).toBuilder()
+                .setPreviousLog(TermIndexProto.newBuilder().setTerm(1).setIndex(1))
+                .build();
+        CompletableFuture<Void> mayTruncate = new CompletableFuture<>();
+        try (var _ = new LogMessageHook(
+                "{}: Truncated log file {} to length {} and moved it to {}",
+                cluster.group().getUuid(),
+                _ -> mayTruncate.join())) {
+            var _ = whilePausedLeaderAppends(
+                    request(1, entriesBeforeThePause, 4),
+                    () -> server.appendEntriesAsync(replacing).join());
+            FutureTask<AppendEntriesReplyProto> again =
+                    untilItWaits(() -> server.appendEntriesAsync(replacing).join());
+
+            AppendEntriesRequestProto heartbeat = request(2, 0).toBuilder()
+                    .setPreviousLog(TermIndexProto.newBuilder().setTerm(2).setIndex(3))
+                    .setLeaderCommit(3)
+                    .build();
+            assertThat(cluster.ended("the heartbeat", server.appendEntriesAsync(heartbeat)))
+                    .isCompleted();
+
+            assertThat(follower.getRaftLog().getLastCommittedIndex()).isNegative();
+            assertThat(again).isNotDone();
+            mayTruncate.complete(null);
+            cluster.await("the repeated request is answered", again::isDone);
+            assertThat(again.resultNow().getMatchIndex()).isEqualTo(3);
+        } finally {
+            mayTruncate.complete(null);
+        }
+    }
+
+    /// A log that closes abandons its queued writes, and then waits for the threads that answer requests.
+    @Test
+    void requestStopsWaitingForATruncationWhenTheLogCloses() throws IOException {
+        var _ = server.appendEntriesAsync(request(1, 4));
+        FutureTask<?> replacing =
+                untilItWaits(() -> server.appendEntriesAsync(request(2, 4)).isDone());
+        assertThat(replacing).isNotDone();
+
+        cluster.stop(cluster.founders().getFirst());
+
+        cluster.await("the request has released its thread", replacing::isDone);
+    }
+
+    /// The thread needs the lock of the log, which Ratis holds while it waits for that thread to end.
+    @Test
+    void cacheEvictionEndsBeforeTheClosingLogTakesItsLock() {
+        mayWrite.countDown();
+        Thread eviction = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith(follower.getMemberId() + "-cacheEviction"))
+                .findFirst()
+                .orElseThrow();
+
+        try (var _ = ((SegmentedRaftLog) follower.getRaftLog()).readLock()) {
+            Thread.ofPlatform().daemon().start(follower::close);
+
+            cluster.await("the thread has ended", () -> !eviction.isAlive());
+        }
+    }
+
+    /// Runs a call on another thread, until it has returned or that thread waits.
+    private <T> FutureTask<T> untilItWaits(Callable<T> call) {
+        FutureTask<T> task = new FutureTask<>(call);
+        Thread thread = Thread.ofPlatform().daemon().start(task);
+        Awaitility.await().during(Duration.ofMillis(300)).until(() -> thread.getState() != Thread.State.RUNNABLE);
+        return task;
     }
 
     /// Ratis keeps all unapplied entries in memory, so without the delay, a node that has missed many entries
@@ -208,6 +426,33 @@ final class AppendedEntriesIT {
                 .isEqualTo(5);
 
         assertThat(follower.getRaftLog().getStartIndex()).isEqualTo(4);
+    }
+
+    @Test
+    void replacedLeaderDiscardsTheEntriesThatItAppendsWhileASnapshotArrives() throws IOException {
+        mayWrite.countDown();
+        assertThat(cluster.ended("the entries", server.appendEntriesAsync(request(1, 2))))
+                .isCompleted();
+
+        FutureTask<InstallSnapshotReplyProto> install =
+                whilePausedLeaderAppends(request(1, 2, 6), () -> server.installSnapshot(emptySnapshot(2, 3)));
+
+        cluster.await("the snapshot is installed", install::isDone);
+        assertThat(install.resultNow().getResult()).isEqualTo(InstallSnapshotResult.SUCCESS);
+        assertThat(follower.getRaftLog().getNextIndex()).isEqualTo(4);
+        cluster.await("the snapshot is loaded", () -> follower.getInfo().getLastAppliedIndex() == 3);
+        assertThat(server.installSnapshot(emptySnapshot(2, 9)).getResult()).isEqualTo(InstallSnapshotResult.SUCCESS);
+    }
+
+    /// Starts a call, and appends entries before Ratis can handle it. A leader does that if proposals and the
+    /// first message of its successor wait for the same lock.
+    private <T> FutureTask<T> whilePausedLeaderAppends(AppendEntriesRequestProto own, Callable<T> call) {
+        RaftServer.Division paused = follower;
+        synchronized (paused) {
+            FutureTask<T> task = untilItWaits(call);
+            paused.getRaftLog().append(own.getEntriesList()).forEach(CompletableFuture::join);
+            return task;
+        }
     }
 
     private InstallSnapshotRequestProto emptySnapshot(int term, int index) {

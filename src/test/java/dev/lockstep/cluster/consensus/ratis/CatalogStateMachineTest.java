@@ -201,14 +201,14 @@ final class CatalogStateMachineTest {
 
     @Test
     void unexpectedShutdownOfRatisIsReportedAsAFailure() {
-        machine.started(() -> new IOException("it stopped"));
+        machine.started(() -> new IOException("it stopped"), () -> {});
         machine.close();
         assertThat(state.failures()).hasSize(1);
     }
 
     @Test
     void intentionalShutdownOfRatisIsNotReportedAsAFailure() {
-        machine.started(() -> new IOException("it stopped"));
+        machine.started(() -> new IOException("it stopped"), () -> {});
         machine.stopping();
         machine.close();
         assertThat(state.failures()).isEmpty();

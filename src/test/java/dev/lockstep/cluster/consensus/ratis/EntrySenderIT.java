@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.consensus.Consensus;
 import dev.lockstep.cluster.consensus.MemberChange;
 import dev.lockstep.cluster.consensus.MemberChange.Standing;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,6 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class EntrySenderIT {
     private static final int PROPOSALS = 40;
+    private static final int EDIT_ROUNDS = 10;
+    private static final int EDITS_PER_ROUND = 10;
 
     @TempDir
     private Path directory;
@@ -69,6 +73,40 @@ final class EntrySenderIT {
         }
     }
 
+    /// An edit through the API reads and then proposes. Only two nodes run, so each step needs the one follower.
+    @Test
+    void consecutiveReadsAndProposalsNeverWaitForAHeartbeat() throws IOException {
+        try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
+            cluster.setElectionTimeout(Duration.ofHours(1));
+            cluster.startUntilOneLeads();
+            cluster.proposeToAll("first");
+            Member leader = cluster.leader();
+            List<Member> followers = cluster.founders().stream()
+                    .filter(member -> !member.equals(leader))
+                    .toList();
+            cluster.stop(followers.getLast());
+
+            for (Member editor : List.of(leader, followers.getFirst())) {
+                for (int round = 0; round < EDIT_ROUNDS; round++) {
+                    long last = cluster.ended("the edits", editRepeatedly(cluster.log(editor)))
+                            .join();
+                    cluster.await(
+                            "the editor has applied the edits",
+                            () -> cluster.state(editor).appliedIndex() >= last);
+                }
+            }
+        }
+    }
+
+    /// A call may time out on a busy machine. A read on the leader has no timeout, so a lost wake-up still shows.
+    private static CompletableFuture<Long> editRepeatedly(Consensus log) {
+        CompletableFuture<Long> edits = CompletableFuture.completedFuture(0L);
+        for (int number = 0; number < EDITS_PER_ROUND; number++) {
+            edits = edits.thenComposeAsync(_ -> log.readIndex()).thenComposeAsync(_ -> log.propose(Bytes.utf8("edit")));
+        }
+        return edits.exceptionally(_ -> 0L);
+    }
+
     /// The leader must recover from the lost acknowledgement without sending a later entry, because a new leader
     /// accepts no later entry until its first entry is committed.
     @Test
@@ -96,6 +134,58 @@ final class EntrySenderIT {
                     "the entry is committed",
                     () -> cluster.state(leader).commands().contains("unconfirmed"));
         }
+    }
+
+    /// The last leader needs the first one for its majority.
+    @Test
+    void leaderNeedsFewMessagesToReplaceManyUncommittedEntries() throws IOException {
+        try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
+            cluster.setElectionTimeout(Duration.ofHours(1));
+            cluster.startUntilOneLeads();
+            cluster.proposeToAll("first");
+            Member former = cluster.leader();
+            List<Member> others = cluster.founders().stream()
+                    .filter(member -> !member.equals(former))
+                    .toList();
+            for (Member member : others) {
+                cluster.stop(member);
+            }
+            appendMany(cluster, former);
+            cluster.stop(former);
+            cluster.setElectionTimeout(RatisCluster.STABLE_LEADER);
+            for (Member member : others) {
+                cluster.start(member);
+            }
+            // Both running members store each committed entry, whichever of them leads.
+            Member leader = others.getFirst();
+            for (int number = 0; number < PROPOSALS; number++) {
+                cluster.proposeUntilCommitted(leader, Bytes.utf8("second"));
+            }
+            for (Member member : others) {
+                cluster.stop(member);
+            }
+            listen(cluster);
+
+            cluster.start(leader);
+            cluster.start(former);
+            cluster.await(
+                    "the former leader has the entries of its successor",
+                    () -> cluster.state(former).commands().contains("second"));
+
+            assertThat(sent.stream()
+                            .map(message -> message.getPreviousLog().getIndex())
+                            .distinct())
+                    .hasSizeLessThan(PROPOSALS / 2);
+        }
+    }
+
+    private static void appendMany(RatisCluster cluster, Member leader) {
+        RaftLog log = ((RatisConsensus) cluster.log(leader)).division.getRaftLog();
+        long last = log.getFlushIndex() + PROPOSALS;
+        for (int number = 0; number < PROPOSALS; number++) {
+            var _ = cluster.log(leader).propose(Bytes.utf8(leader.node() + " " + number));
+        }
+        cluster.await("the leader has stored the entries", () -> log.getFlushIndex() >= last);
     }
 
     /// @param isAnswerDue whether log entries are in flight when the leader's sender fails. If so, the new node

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
@@ -147,7 +148,9 @@ final class GateIT {
             Member stranger = new Member(new NodeId("stranger"), keys.get(5).store(), here.address());
             try (PeerPort port = new PeerPort(stranger, keys.get(5), new AddressBook())) {
                 assertThatThrownBy(() -> call(port, here, "cluster.members"))
-                        .hasMessageContaining(stranger.store() + " is that of no member");
+                        .hasMessageContaining(stranger.store() + " is that of no member")
+                        .extracting(ErrorCode::of)
+                        .isEqualTo(ErrorCode.NOT_A_MEMBER);
                 assertThatThrownBy(() -> call(port, here, "join.plan")).hasMessageContaining("not ready for join.plan");
             }
         }

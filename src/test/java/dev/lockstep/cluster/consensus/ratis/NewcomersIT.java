@@ -7,6 +7,8 @@ import dev.lockstep.base.model.Member;
 import dev.lockstep.cluster.consensus.ConsensusStatus;
 import dev.lockstep.cluster.consensus.MemberChange;
 import dev.lockstep.cluster.consensus.MemberChange.Standing;
+import dev.lockstep.cluster.consensus.RemovedFromCluster;
+import dev.lockstep.cluster.consensus.transport.RaftMembers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,8 +70,53 @@ final class NewcomersIT {
         cluster.close();
     }
 
+    private Member otherVoter() {
+        return cluster.founders().stream()
+                .filter(one -> !one.equals(here) && !one.equals(lost))
+                .findFirst()
+                .orElseThrow();
+    }
+
     private CompletableFuture<Void> change(Member member, Standing standing) {
         return cluster.ended("the change", cluster.log(here).change(new MemberChange(member, standing)));
+    }
+
+    /// A node that has renewed its key is not in the member list of its own log until it has joined again.
+    @Test
+    void nodeWhoseLogFailsWhileItRejoinsDoesNotReportARemoval() throws IOException {
+        Member other = otherVoter();
+        cluster.proposeUntilCommitted(other, Bytes.utf8("first"));
+        cluster.stop(other);
+        Member renewed = cluster.withNewStore(other);
+        Files.move(
+                cluster.directory(other).getParent(), cluster.directory(renewed).getParent());
+        cluster.start(renewed);
+
+        ((RatisConsensus) cluster.log(renewed)).division.close();
+
+        assertThat(cluster.state(renewed).failures()).isNotEmpty().noneMatch(RemovedFromCluster.class::isInstance);
+    }
+
+    /// A voter that has missed its demotion starts an election. Ratis would tell it to shut down.
+    @Test
+    void readerThatAsksForVotesIsNotToldToShutDown() throws IOException {
+        Member reader = otherVoter();
+        MemberChange demotion = new MemberChange(reader, Standing.WRITING_READER, List.of(here.store()));
+        assertThat(cluster.ended("the demotion", cluster.log(here).change(demotion)))
+                .isCompleted();
+        RaftServer.Division division = ((RatisConsensus) cluster.log(reader)).division;
+
+        RequestVoteReplyProto reply = division.getRaftServer()
+                .getServerRpc()
+                .requestVote(RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(RaftRpcRequestProto.newBuilder()
+                                .setRequestorId(division.getId().toByteString())
+                                .setReplyId(RaftMembers.peerId(here).toByteString())
+                                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(cluster.group())))
+                        .setPreVote(true)
+                        .build());
+
+        assertThat(reply.getShouldShutdown()).isFalse();
     }
 
     /// A new node may be killed while it is joining.
@@ -129,6 +185,43 @@ final class NewcomersIT {
         assertThat(cluster.log(here).status().term()).isEqualTo(term);
     }
 
+    @Test
+    void voterWhoseSenderRestartsKeepsReceivingEntriesAfterAnotherNodeFailsToJoin() throws IOException {
+        Member absent = RatisCluster.newcomer(7);
+        Member voter = cluster.founders().stream()
+                .filter(member -> !member.equals(here) && !member.equals(lost))
+                .findFirst()
+                .orElseThrow();
+        long term = cluster.log(here).status().term();
+        AtomicBoolean isJoining = new AtomicBoolean();
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (_, _, arguments) -> {
+            if (isFor(absent, arguments[0])) {
+                isJoining.set(true);
+            } else if (isJoining.get() && isFor(voter, arguments[0]) && !hasFailed.getAndSet(true)) {
+                throw new IllegalStateException("the sender fails");
+            }
+            return false;
+        });
+        try {
+            assertThat(change(absent, Standing.LEARNER)).isCompletedExceptionally();
+        } finally {
+            CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
+        }
+
+        cluster.proposeUntilCommitted(here, Bytes.utf8("later"));
+
+        assertThat(hasFailed).isTrue();
+        assertThat(cluster.log(here).status().term()).isEqualTo(term);
+    }
+
+    private static boolean isFor(Member receiver, Object message) {
+        return message instanceof AppendEntriesRequestProto request
+                && RaftMembers.peerId(receiver)
+                        .toByteString()
+                        .equals(request.getServerRequest().getReplyId());
+    }
+
     /// After the restart, the new leader's member list contains the promoted node twice: as a learner and as a
     /// voter.
     @Test
@@ -148,6 +241,12 @@ final class NewcomersIT {
                 "the learner is a voter",
                 () -> cluster.log(other).members().learners().isEmpty()
                         && cluster.log(other).members().voters().contains(learner));
+        cluster.await("the leader hears from the new voter", () -> {
+            Member leader = cluster.log(here).status().role() == ConsensusStatus.RaftRole.LEADER ? here : other;
+            MemberChanges changes = (MemberChanges) RatisCluster.field(cluster.log(leader), "changes");
+            return changes.silentMillis(RaftMembers.peerId(learner)).orElse(Long.MAX_VALUE)
+                    < RatisCluster.STABLE_LEADER.toMillis();
+        });
     }
 
     /// Starts promoting `learner` to a voter. The node `other` is stopped first, so that the promotion enters the

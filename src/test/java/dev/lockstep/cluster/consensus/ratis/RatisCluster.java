@@ -14,6 +14,7 @@ import dev.lockstep.cluster.consensus.TapeState;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
 import dev.lockstep.ports.FreePorts;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -183,6 +184,13 @@ public final class RatisCluster extends LogCluster {
                 "all founders have applied " + command,
                 () -> founders.stream()
                         .allMatch(member -> state(member).commands().contains(command)));
+    }
+
+    /// Reads a private field.
+    static Object field(Object owner, String name) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
     }
 
     /// Returns the directory in which the node stores its log.

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import org.apache.ratis.server.DivisionProperties;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,15 +103,28 @@ final class SlowLinkIT {
 
     @Test
     void highLatencyFollowerUsesALongerElectionTimeout() {
-        DivisionProperties timeouts = ((RatisConsensus) cluster.log(follower)).division.properties();
-        int usualMillis = timeouts.minRpcTimeoutMs();
-
         makeFar(follower, leader);
-        cluster.await("the election timeout has increased", () -> timeouts.minRpcTimeoutMs() > usualMillis + 1000);
+        cluster.await("the election timeout begins later", () -> leaderSilentMillis() < -1000);
 
         cluster.port(follower).lines().to(leader.node()).measured(Duration.ZERO);
-        cluster.await(
-                "the election timeout is back to its usual value", () -> timeouts.maxRpcTimeoutMs() == 2 * usualMillis);
+        cluster.await("the election timeout begins with the last message again", () -> leaderSilentMillis() >= 0);
+    }
+
+    /// Returns the time that Ratis compares with the follower's election timeout.
+    private long leaderSilentMillis() {
+        return roleOf(follower).getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs();
+    }
+
+    /// Ratis lets no leader step down within an election timeout after the time at which its role began.
+    @Test
+    void leaderWaitsLongerForAHighLatencyMajority() {
+        cluster.founders().stream().filter(one -> !one.equals(leader)).forEach(one -> makeFar(leader, one));
+
+        cluster.await("the leader's timeout begins later", () -> roleOf(leader).getRoleElapsedTimeMs() < 0);
+    }
+
+    private RoleInfoProto roleOf(Member member) {
+        return ((RatisConsensus) cluster.log(member)).division.getInfo().getRoleInfoProto();
     }
 
     private void makeFar(Member from, Member to) {

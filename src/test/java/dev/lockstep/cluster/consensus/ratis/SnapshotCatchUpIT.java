@@ -1,11 +1,14 @@
 package dev.lockstep.cluster.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.cluster.consensus.MemberChange;
 import dev.lockstep.cluster.consensus.MemberChange.Standing;
+import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotSender;
+import dev.lockstep.cluster.consensus.transport.RaftMembers;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -16,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.Timestamp;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -114,6 +118,27 @@ final class SnapshotCatchUpIT {
         join(List.of(renewed));
 
         assertThat(cluster.state(renewed).failures()).isEmpty();
+    }
+
+    /// The thread of a sender may go on after its node has learned of the next term.
+    @Test
+    void formerLeaderSendsNoSnapshotInTheTermOfItsSuccessor() throws Exception {
+        start(SNAPSHOT_ENTRIES);
+        proposeUntilSnapshots(1);
+        RatisConsensus former = (RatisConsensus) cluster.log(leader);
+        EntrySenders senders = (EntrySenders) RatisCluster.field(RatisCluster.field(former, "confirmed"), "senders");
+        EntrySender sender = senders.running(RaftMembers.peerId(follower)).orElseThrow();
+        assertThat(cluster.ended("the transfer", former.transferLeadership(follower)))
+                .isCompleted();
+        sender.stopAsync().join();
+        Timestamp lastSent = sender.getFollower().getLastRpcSendTime();
+        SnapshotSender transfer = new SnapshotSender(sender, senders.linkTo(sender.getFollowerId()));
+
+        assertThatIOException()
+                .isThrownBy(
+                        () -> transfer.send(former.division.getStateMachine().getLatestSnapshot()));
+
+        assertThat(sender.getFollower().getLastRpcSendTime()).isSameAs(lastSent);
     }
 
     private void proposeLargeCommands() {

@@ -3,6 +3,9 @@ package dev.lockstep.cluster.consensus.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.base.failure.CodedException;
+import dev.lockstep.base.failure.ErrorCode;
+import dev.lockstep.base.failure.OlderTexts;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.periodic.Futures;
@@ -106,6 +109,36 @@ final class PeerPortIT {
             assertThat(ask(current, older)).isEqualTo(Bytes.utf8("hello"));
             assertThat(current.misfits()).isEmpty();
         }
+    }
+
+    @Test
+    void errorCarriesItsOwnCodeWhateverItsTextSays() throws Exception {
+        List<Member> members = RatisCluster.members(2, List.of());
+        Member peer = members.getLast();
+        try (PeerPort caller = new PeerPort(members.getFirst(), null, new AddressBook());
+                PeerPort called = port(peer, PeerBuild.own(peer.node()))) {
+            CodedException clone = new CodedException(ErrorCode.CLONE, "reworded", "[::1]:8001");
+            called.serve("echo", (_, _, _) -> {
+                throw clone;
+            });
+            assertThatThrownBy(() -> ask(caller, peer))
+                    .hasMessage(peer.address() + ": reworded")
+                    .rootCause()
+                    .extracting("code", "detail")
+                    .containsExactly(ErrorCode.CLONE, "[::1]:8001");
+
+            called.serve("echo", (_, _, _) -> {
+                throw new IOException(OlderTexts.CLONE + "a third node", clone);
+            });
+            assertThatThrownBy(() -> ask(caller, peer))
+                    .extracting(ErrorCode::of)
+                    .isEqualTo(ErrorCode.OTHER);
+        }
+    }
+
+    @Test
+    void errorWithoutACodeIsReadAsThatOfAnOlderPeer() {
+        assertThat(ErrorTrailer.read(new Metadata(), "no such call: a").code()).isEqualTo(ErrorCode.UNKNOWN_CALL);
     }
 
     /// The first release of Lockstep does not send the version header.

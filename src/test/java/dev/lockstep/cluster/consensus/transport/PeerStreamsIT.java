@@ -3,6 +3,9 @@ package dev.lockstep.cluster.consensus.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Member;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /// Tests the raw byte streams that share a port with the gRPC calls.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
@@ -88,6 +92,33 @@ final class PeerStreamsIT {
             assertThatThrownBy(() -> here.streams().open(Target.of(elsewhere)))
                     .hasStackTraceContaining(
                             "the wrong node answers at the address of the node with key " + elsewhere.store());
+        }
+    }
+
+    /// After a key renewal, the same node answers at the address of its old key.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void wrongNodeCausesAWarningOnlyAtTheAddressOfAMember(boolean isMember) throws Exception {
+        List<NodeKey> keys = GeneratedKeys.in(home, 3);
+        List<Member> members = RatisCluster.members(3, keys);
+        Member meant = new Member(
+                members.get(2).node(), members.get(2).store(), members.get(1).address());
+        Logger gate = (Logger) LoggerFactory.getLogger(Gate.class);
+        ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+        warnings.start();
+        gate.addAppender(warnings);
+        try (PeerPort here = port(members.get(0), keys.get(0));
+                PeerPort _ = port(members.get(1), keys.get(1))) {
+            here.trust(_ -> isMember);
+
+            assertThatThrownBy(() -> here.streams().open(Target.of(meant))).hasStackTraceContaining("the wrong node");
+
+            assertThat(warnings.list.stream()
+                            .anyMatch(warning -> String.valueOf(warning.getKeyValuePairs())
+                                    .contains(meant.store().value())))
+                    .isEqualTo(isMember);
+        } finally {
+            gate.detachAppender(warnings);
         }
     }
 

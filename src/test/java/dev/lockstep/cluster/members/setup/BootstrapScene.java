@@ -245,7 +245,7 @@ final class BootstrapScene implements AutoCloseable {
                     throw new IOException(peer.address() + ": the answer is lost");
                 }
                 return CompletableFuture.completedFuture(answer);
-            } catch (IOException failed) {
+            } catch (IOException | InterruptedException failed) {
                 return CompletableFuture.failedFuture(failed);
             }
         }

@@ -64,7 +64,7 @@ final class ReservationsTest {
     void downloadIsRefusedIfDiskSpaceIsInsufficient() throws IOException {
         try (StoreFixture scene = scene()) {
             assertThatThrownBy(() -> scene.store.receive(of(12 * MIB)))
-                    .hasMessage("no space left: the file needs 3 MB more");
+                    .hasMessage("no space left: the file needs 2.1 MB more");
             assertThat(home.resolve("state/staged")).isEmptyDirectory();
         }
     }

@@ -186,6 +186,9 @@ final class OpenApiIT {
             String[] words = (line + " ").split(" ", 4);
             HttpResponse<String> answer = node.ask(words[1], words[2], words[3].strip());
             assertThat(answer.statusCode()).as("%s: %s", line, answer.body()).hasToString(words[0]);
+            if (answer.statusCode() >= 400) {
+                assertThat(answer.body()).as(line).contains("\"code\":");
+            }
 
             String path = words[2].replaceFirst("\\?.*", "");
             JsonNode operation = Objects.requireNonNullElseGet(

@@ -184,4 +184,20 @@ final class BusyNodeTest {
         assertThat(said()).contains(REASON + "; retrying", "is inside the replicated folder");
         assertThat(errorsLeft).hasValueLessThan(0);
     }
+
+    @Test
+    void conflictsHaveMoreColumnsOnRequest() {
+        errorsLeft.set(0);
+        more = ",\"conflicts\":[{\"copy\":\"plan\",\"copyNode\":\"web2\",\"copyBytes\":55300000}]";
+        assertThat(run("conflicts --long")).isZero();
+        assertThat(said()).containsSubsequence("TIME", "web2", "55.3", "plan", "lockstep conflicts settle");
+    }
+
+    @Test
+    void journalShowsTheUserAndRewindsOnRequest() {
+        errorsLeft.set(0);
+        more = ",\"changes\":[{\"what\":\"deleted\",\"path\":\"plan\",\"who\":\"alice\",\"rewind\":true}]";
+        assertThat(run("journal --long -n 1")).isZero();
+        assertThat(said()).containsSubsequence("alice", "deleted", "plan  (by a rewind)");
+    }
 }

@@ -51,7 +51,8 @@ final class VolumesCommandIT {
             String[] words = (line + " --api " + node.address()).split(" ", -1);
             int ended = LockstepCommand.commands(words).execute(words);
             assertThat(ended).as("%s: %s", line, printed).isEqualTo(status);
-            return printed.toString(StandardCharsets.UTF_8);
+            // The node runs in this process, so its log shares the standard error with the command.
+            return printed.toString(StandardCharsets.UTF_8).replaceAll("(?m)^\\d{4}-\\S+ INFO .*\n", "");
         } finally {
             System.setOut(usualOut);
             System.setErr(usualErr);

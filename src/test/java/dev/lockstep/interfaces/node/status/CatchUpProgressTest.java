@@ -39,4 +39,11 @@ final class CatchUpProgressTest {
         assertThat(progress.of(CATALOG, new Totals(1200, 9_000_000), 300))
                 .isEqualTo(new CatchUpStatus(700, 1000, 8_000_000, 8_000_000, null));
     }
+
+    @Test
+    void slowStartIsNotExtrapolatedUntilItHasLasted() {
+        at(0, 0);
+        assertThat(at(5, 1).secondsLeft()).isNull();
+        assertThat(at(20, 2).secondsLeft()).isEqualTo(9980);
+    }
 }

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,6 +116,42 @@ final class AfterPowerLossTest {
 
         assertThat(solo.files()).isEqualTo(saved);
         assertThat(solo.catalog.<Long>read(Catalog.View::entries)).isEqualTo(saved.size());
+    }
+
+    /// The cluster commits a change, but the node learns that only after the power loss. Without a checkpoint
+    /// after the change, the power loss may have removed the file, whatever its timestamps say.
+    @ParameterizedTest
+    @CsvSource({"edit, true", "create, true", "rename, true", "edit, false", "create, false", "rename, false"})
+    void missingFileWithAnUnansweredChangeIsDeletedOnlyIfItWasOnDisk(String change, boolean isSynced) throws Exception {
+        Path old = Files.writeString(solo.folder.resolve("old"), "first");
+        Files.writeString(solo.folder.resolve("other"), "stays");
+        solo.start();
+        solo.pass(Duration.ofSeconds(6));
+        CompletableFuture<Void> commit = solo.holdProposals();
+        Path file = switch (change) {
+            case "edit" -> Files.writeString(old, "second");
+            case "create" -> Files.writeString(solo.folder.resolve("new"), "second");
+            default -> Files.move(old, solo.folder.resolve("new"));
+        };
+        int before = solo.proposals();
+        var _ = solo.replica().barrier(true);
+        solo.until(() -> solo.proposals() > before);
+        if (isSynced) {
+            solo.pass(Duration.ofSeconds(15));
+        }
+        solo.stop();
+        commit.complete(null);
+        solo.until(() -> solo.logIndex() > solo.syncedIndex.get());
+        Map<String, String> committed = solo.files();
+        long bootNanos = TimeUnit.MILLISECONDS.toNanos(SoloFolder.nextMillisecond());
+        Files.delete(file);
+        Map<String, String> expected = isSynced ? solo.files() : committed;
+
+        solo.launchAfter(new PowerLoss(solo.syncedIndex.get(), bootNanos, bootNanos));
+        solo.awaitSettled();
+
+        assertThat(solo.files()).isEqualTo(expected);
+        assertThat(solo.catalog.<Long>read(Catalog.View::entries)).isEqualTo(expected.size());
     }
 
     /// `cp -p` gives the copy the content and the mtime of a revision that another node replaces or moves meanwhile.

@@ -1,10 +1,8 @@
 package dev.lockstep.cluster.consensus.ratis.snapshot;
 
-import java.io.File;
+import dev.lockstep.disk.state.DurableFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.FileUtils;
 
@@ -15,15 +13,10 @@ public final class ReceivedParts {
 
     /// @param current the id of the transfer that is in progress, or an empty string if there is none
     public static void removeAllBut(RaftStorage storage, String current) throws IOException {
-        File directory = storage.getStorageDir().getTmpDir();
-        if (!directory.isDirectory()) {
-            return;
-        }
-        try (Stream<Path> transfers = Files.list(directory.toPath())) {
-            for (Path transfer : transfers.toList()) {
-                if (!transfer.endsWith("snapshot-" + current)) {
-                    FileUtils.deleteFully(transfer);
-                }
+        for (Path transfer :
+                DurableFiles.list(storage.getStorageDir().getTmpDir().toPath(), "")) {
+            if (!transfer.endsWith("snapshot-" + current)) {
+                FileUtils.deleteFully(transfer);
             }
         }
     }

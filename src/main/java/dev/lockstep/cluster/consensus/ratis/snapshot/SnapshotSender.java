@@ -1,6 +1,6 @@
 package dev.lockstep.cluster.consensus.ratis.snapshot;
 
-import dev.lockstep.cluster.consensus.transport.RatisInternals;
+import dev.lockstep.cluster.consensus.ratis.internals.RatisInternals;
 import dev.lockstep.cluster.link.NetworkLink;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -13,19 +13,13 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceStub;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
-import org.apache.ratis.util.PeerProxyMap;
 import org.jspecify.annotations.Nullable;
 
-/// Sends one snapshot to one follower, with backpressure: only a limited number of parts is in flight, and a part
-/// can be garbage-collected as soon as it has been sent. The transfer has no overall timeout. It fails only if
-/// the follower stops responding.
-///
-/// This class replaces the snapshot sender of Ratis 3.3.0, but uses the same messages. The Ratis sender keeps
-/// each part on the heap until the part's deadline, even if the part was acknowledged, so a fast link fills the
-/// heap. The Ratis sender also fails if an answer arrives before the part has been recorded as sent.
+/// Sends one snapshot to one follower, with backpressure and without an overall timeout. It uses the messages of
+/// Ratis 3.3.0, whose own sender keeps even acknowledged parts on the heap until their deadline, and fails if an
+/// answer arrives before its part has been recorded as sent.
 ///
 /// The thread of the follower's `EntrySender` runs the transfer. Answers arrive on any thread.
 public final class SnapshotSender implements StreamObserver<InstallSnapshotReplyProto> {
@@ -54,12 +48,13 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
         this.link = link;
     }
 
-    /// Sends the snapshot. Returns once the follower has the snapshot, or has committed all entries that the
-    /// snapshot covers.
+    /// Returns once the follower has the snapshot, or has committed all entries that the snapshot covers.
     ///
     /// @throws IOException if the transfer fails, or if this node no longer replicates to the follower
     public void send(SnapshotInfo snapshot) throws IOException {
-        StreamObserver<InstallSnapshotRequestProto> call = connection().installSnapshot(this);
+        StreamObserver<InstallSnapshotRequestProto> call = RatisInternals.connection(
+                        sender.getServer().getRaftServer(), sender.getFollowerId())
+                .installSnapshot(this);
         try {
             String id = UUID.randomUUID().toString();
             send(sender.newInstallSnapshotRequests(id, snapshot).iterator(), call);
@@ -76,7 +71,12 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
         int unanswered = 0;
         while (parts.hasNext() || unanswered > 0) {
             if (parts.hasNext() && unanswered < windowParts()) {
-                call.onNext(withoutRepeatedMembers(parts.next()));
+                InstallSnapshotRequestProto part = parts.next();
+                // Ratis labels each part with the current term, which may already belong to another leader.
+                if (!sender.isRunning()) {
+                    throw new IOException("the sender was stopped");
+                }
+                call.onNext(withoutRepeatedMembers(part));
                 sender.getFollower().updateLastRpcSendTime(false);
                 unanswered++;
             } else if (isAlreadyInstalled(nextAnswer())) {
@@ -130,12 +130,6 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
             }
             default -> throw new IOException("the follower refused the snapshot with the result " + answer.getResult());
         };
-    }
-
-    private RaftServerProtocolServiceStub connection() throws IOException {
-        PeerProxyMap<?> connections = sender.getServerRpc().getProxies();
-        Object client = connections.getProxy(sender.getFollowerId());
-        return (RaftServerProtocolServiceStub) RatisInternals.get(client, "asyncStub");
     }
 
     @Override

@@ -1,11 +1,10 @@
 package dev.lockstep.cluster.consensus.ratis.storage;
 
+import dev.lockstep.cluster.consensus.ratis.internals.RatisInternals;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
-import dev.lockstep.cluster.consensus.transport.RatisInternals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -75,8 +74,7 @@ public final class LostEntries {
         }
     }
 
-    /// Returns the last entry of the log, or of the snapshot if the snapshot is newer. The index is -1 if there
-    /// is no entry.
+    /// Returns the last entry of the log, or of the snapshot if that is newer. The index is -1 if there is no entry.
     public static TermIndex lastEntry(RaftServer.Division division) {
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
@@ -94,21 +92,12 @@ public final class LostEntries {
         }
     }
 
-    /// Pauses or resumes elections. The public Ratis method works only on a running server, so the internal
-    /// method is called by reflection.
     private static void pauseElections(RaftServer.Division division, boolean isPaused) {
-        Object role = RatisInternals.call(division, "getRole");
-        RatisInternals.call(role, "setLeaderElectionPause", List.of(boolean.class), isPaused);
+        RatisInternals.pauseElections(division, isPaused);
         // If this node is a candidate, it is reset to a follower. A candidate would ignore a pause and
         // continue its election, and would not start a new election after a resume.
         if (division.getInfo().getCurrentRole() == RaftPeerRole.CANDIDATE) {
-            RatisInternals.call(
-                    division,
-                    "changeToFollowerAndPersistMetadata",
-                    List.of(long.class, boolean.class, Object.class),
-                    division.getInfo().getCurrentTerm(),
-                    false,
-                    "lost entries");
+            RatisInternals.becomeFollower(division);
         }
     }
 

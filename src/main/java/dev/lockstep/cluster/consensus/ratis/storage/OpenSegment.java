@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.consensus.ratis.storage;
 
+import dev.lockstep.disk.state.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -8,8 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.jspecify.annotations.Nullable;
@@ -36,18 +35,10 @@ public record OpenSegment(Path file) {
 
     /// @param current the directory that contains the log of a Raft group, which does not have to exist
     public static List<OpenSegment> in(Path current) throws IOException {
-        if (!Files.isDirectory(current)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(current)) {
-            return files.filter(file -> file.getFileName().toString().startsWith(NAME))
-                    .map(OpenSegment::new)
-                    .toList();
-        }
+        return DurableFiles.list(current, NAME).stream().map(OpenSegment::new).toList();
     }
 
-    /// Returns the log index of the last complete record. If no record is complete, returns the index before the
-    /// segment's first index.
+    /// Returns the log index of the last complete record, or the index before the segment if there is none.
     long lastIndex() throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         long index = Long.parseLong(file.getFileName().toString().substring(NAME.length())) - 1;
@@ -73,8 +64,7 @@ public record OpenSegment(Path file) {
         return found;
     }
 
-    /// Durably overwrites a torn last record with zeros. Any other damage is left in place, so that Ratis refuses
-    /// the log.
+    /// Durably overwrites a torn last record with zeros. Other damage stays, so that Ratis refuses the log.
     public void removeTornRecord() throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int written = written(bytes);
@@ -113,7 +103,7 @@ public record OpenSegment(Path file) {
             return 0;
         }
         int stored = (int) end - CHECKSUM_BYTES;
-        return ByteBuffer.wrap(bytes).getInt(stored) == (int) checksum(bytes, at, stored) ? (int) end : 0;
+        return ByteBuffer.wrap(bytes).getInt(stored) == checksum(bytes, at, stored) ? (int) end : 0;
     }
 
     /// Returns the end offset of the record at `at`, according to its size field. Returns 0 if there is no size
@@ -126,7 +116,7 @@ public record OpenSegment(Path file) {
             }
             size |= (bytes[at + i] & 0x7fL) << (7 * i);
             if (bytes[at + i] >= 0) {
-                return size == 0 ? 0 : at + i + 1 + size + CHECKSUM_BYTES;
+                return size == 0 && i == 0 ? 0 : at + i + 1 + size + CHECKSUM_BYTES;
             }
         }
         return 0;
@@ -158,15 +148,13 @@ public record OpenSegment(Path file) {
     private static boolean isChecksumCutOff(byte[] bytes, int at, int end, int written) {
         int stored = end - CHECKSUM_BYTES;
         byte[] expected = ByteBuffer.allocate(CHECKSUM_BYTES)
-                .putInt(0, (int) checksum(bytes, at, stored))
+                .putInt(0, checksum(bytes, at, stored))
                 .array();
         return written < end && Arrays.equals(bytes, stored, written, expected, 0, written - stored);
     }
 
-    private static long checksum(byte[] bytes, int from, int to) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(bytes, from, to - from);
-        return checksum.getValue();
+    private static int checksum(byte[] bytes, int from, int to) {
+        return LogEnds.checksum(ByteBuffer.wrap(bytes, from, to - from));
     }
 
     private static boolean isZero(byte[] bytes, int sector) {

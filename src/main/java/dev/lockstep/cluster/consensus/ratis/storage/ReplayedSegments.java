@@ -1,16 +1,12 @@
 package dev.lockstep.cluster.consensus.ratis.storage;
 
-import dev.lockstep.cluster.consensus.transport.RatisInternals;
+import dev.lockstep.cluster.consensus.ratis.internals.RatisInternals;
+import dev.lockstep.disk.state.DurableFiles;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.jspecify.annotations.Nullable;
 
 /// Drops log entries from memory after they have been replayed at startup. This concerns the entries in log
 /// segments that were closed before this process started. To apply such an entry, Ratis reads its whole segment
@@ -22,15 +18,13 @@ public final class ReplayedSegments {
     private static final Pattern CLOSED = Pattern.compile("log_\\d+-(\\d+)");
     private static final long DROPPED_EACH_BYTES = 4 << 20;
 
-    private final Object cache;
-    private final Method evict;
+    private final RaftLog log;
     private final long lastIndex;
     private long bytes;
     private boolean isPassed;
 
-    private ReplayedSegments(Object cache, Method evict, long lastIndex) {
-        this.cache = cache;
-        this.evict = evict;
+    public ReplayedSegments(RaftLog log, long lastIndex) {
+        this.log = log;
         this.lastIndex = lastIndex;
     }
 
@@ -43,27 +37,15 @@ public final class ReplayedSegments {
 
     /// Returns the highest number that a group of `name` matches in the file names, or -1 if there is none.
     static long lastIndex(Path directory, Pattern name, int group) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return -1;
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> name.matcher(file.getFileName().toString()))
-                    .filter(Matcher::matches)
-                    .mapToLong(matcher -> Long.parseLong(matcher.group(group)))
-                    .max()
-                    .orElse(-1);
-        }
-    }
-
-    public static ReplayedSegments of(RaftLog log, long lastIndex) {
-        Object cache = RatisInternals.call(log, "getRaftLogCache");
-        Method evict = RatisInternals.method(cache, "evictCache", long[].class, long.class, long.class);
-        return new ReplayedSegments(cache, evict, lastIndex);
+        return DurableFiles.list(directory, "").stream()
+                .map(file -> name.matcher(file.getFileName().toString()))
+                .filter(Matcher::matches)
+                .mapToLong(matcher -> Long.parseLong(matcher.group(group)))
+                .max()
+                .orElse(-1);
     }
 
     /// Called after each applied entry.
-    ///
-    /// @param sizeBytes the size of the entry
     public void applied(long index, int sizeBytes) {
         if (isPassed) {
             return;
@@ -72,16 +54,7 @@ public final class ReplayedSegments {
         isPassed = index > lastIndex;
         if (isPassed || bytes >= DROPPED_EACH_BYTES) {
             bytes = 0;
-            drop(index);
-        }
-    }
-
-    private void drop(long appliedIndex) {
-        long @Nullable [] noFollowers = null;
-        try {
-            evict.invoke(cache, noFollowers, lastIndex, appliedIndex);
-        } catch (IllegalAccessException | InvocationTargetException failed) {
-            throw new IllegalStateException("applied segments of the log cannot be dropped from memory", failed);
+            RatisInternals.evictSegments(log, lastIndex, index);
         }
     }
 }

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 
 /// The file in which Ratis stores the current term and vote. The file has no checksum, and if the file is
@@ -22,8 +21,7 @@ public record VoteFile(Path directory) {
     private static final Pattern VOTE = Pattern.compile("votedFor=([a-z0-9][a-z0-9._-]*@[0-9a-f]{16}([0-9a-f]{16})?)?");
     private static final int LINES = 2;
 
-    /// Makes the vote file durable. Ratis renames the file into place, but the rename is durable only after an
-    /// fsync of the directory.
+    /// Syncs the directory of the vote file. Ratis renames the file into place, which is durable only after that.
     public static void sync(RaftServer.Division division) throws IOException {
         File current = division.getRaftStorage().getStorageDir().getCurrentDir();
         new DurableFiles().sync(current.toPath());
@@ -35,7 +33,7 @@ public record VoteFile(Path directory) {
         String remedy =
                 ": this node can no longer vote safely; run this on a healthy server: lockstep members replace " + node;
         if (!Files.exists(file)) {
-            if (hasLog()) {
+            if (!DurableFiles.list(directory.resolve("current"), "log_").isEmpty()) {
                 throw new LostStore("the file " + file + " is missing" + remedy);
             }
             return;
@@ -49,8 +47,7 @@ public record VoteFile(Path directory) {
         }
     }
 
-    /// Returns the newest term that this node knows, or 0 if the file does not exist. The file must not be
-    /// damaged.
+    /// Returns the newest term that this node knows, or 0 if the file does not exist. The file must be intact.
     public long term() throws IOException {
         Path file = file();
         return Files.exists(file)
@@ -71,15 +68,5 @@ public record VoteFile(Path directory) {
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .toList();
-    }
-
-    private boolean hasLog() throws IOException {
-        Path current = directory.resolve("current");
-        if (!Files.isDirectory(current)) {
-            return false;
-        }
-        try (Stream<Path> files = Files.list(current)) {
-            return files.anyMatch(file -> file.getFileName().toString().startsWith("log_"));
-        }
     }
 }

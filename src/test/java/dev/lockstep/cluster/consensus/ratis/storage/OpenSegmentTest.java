@@ -72,6 +72,13 @@ final class OpenSegmentTest {
         assertThat(afterRepair()).isEqualTo(segment(record, record));
     }
 
+    /// The first byte of the size 128 has no bits of its value, so the size of this torn record reads as 0.
+    @Test
+    void recordThatIsTornInsideItsSizeIsRemoved() throws IOException {
+        Files.write(file, segment(record, Arrays.copyOf(record(128), 1)));
+        assertThat(afterRepair()).isEqualTo(segment(record));
+    }
+
     /// The end of a record may reach the disk before its middle.
     @Test
     void raftLogRepairRemovesAPartlyWrittenLastRecord() throws IOException {

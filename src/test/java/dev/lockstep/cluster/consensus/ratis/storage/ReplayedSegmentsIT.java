@@ -7,10 +7,10 @@ import dev.lockstep.base.model.Member;
 import dev.lockstep.cluster.consensus.ConsensusStatus;
 import dev.lockstep.cluster.consensus.ratis.RatisCluster;
 import dev.lockstep.cluster.consensus.ratis.RatisConsensus;
-import dev.lockstep.cluster.consensus.transport.RatisInternals;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +19,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /// Tests that a long log does not stay in memory after it has been replayed.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
@@ -72,17 +73,26 @@ final class ReplayedSegmentsIT {
     }
 
     private static Set<Object> segments(RaftLog log, long lastIndex) {
-        Object cache = RatisInternals.call(log, "getRaftLogCache");
+        Object cache = call(log, "getRaftLogCache");
         Set<Object> segments = new HashSet<>();
         for (long index = log.getStartIndex(); index <= lastIndex; index++) {
-            segments.add(RatisInternals.call(cache, "getSegment", List.of(long.class), index));
+            segments.add(ReflectionSupport.invokeMethod(
+                    ReflectionSupport.findMethod(cache.getClass(), "getSegment", long.class)
+                            .orElseThrow(),
+                    cache,
+                    index));
         }
         return segments;
     }
 
+    private static Object call(Object owner, String method) {
+        return Objects.requireNonNull(ReflectionSupport.invokeMethod(
+                ReflectionSupport.findMethod(owner.getClass(), method).orElseThrow(), owner));
+    }
+
     private static boolean isAnyCached(Set<Object> segments) {
         for (Object segment : segments) {
-            if ((Boolean) RatisInternals.call(segment, "hasCache")) {
+            if ((Boolean) call(segment, "hasCache")) {
                 return true;
             }
         }
