@@ -1,4 +1,4 @@
-# Runs three nodes on this machine. The folder of each node is data/containers/NODE/shared. See docs/containers.md
+# Runs three nodes on this machine. The folder of each node is data/containers/NODE/shared. See docs/docker.md
 # for how to start the nodes.
 x-node: &node
   build: .

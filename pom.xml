@@ -6,7 +6,7 @@
   <groupId>dev.lockstep</groupId>
   <artifactId>lockstep</artifactId>
   <!-- Use scripts/build/version.sh to change the version here, in the Helm chart and in the Kubernetes manifest. -->
-  <version>1.2.0-SNAPSHOT</version>
+  <version>1.2.0</version>
   <name>Lockstep</name>
   <description>A folder that is the same on every node.</description>
   <licenses>
@@ -792,6 +792,21 @@
                     <argument>src/dist/java/dev/lockstep/dist/Licences.java</argument>
                     <argument>${project.basedir}</argument>
                     <argument>${project.build.directory}/dist/home</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+              <!-- Unlike a warning of Maven or Ant, the output of a program is also shown with -q. -->
+              <execution>
+                <id>rpms</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>sh</executable>
+                  <arguments>
+                    <argument>src/dist/rpms.sh</argument>
+                    <argument>${dist.all}</argument>
                   </arguments>
                 </configuration>
               </execution>

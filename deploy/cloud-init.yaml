@@ -1,5 +1,5 @@
 #cloud-config
-# Use the same user data for every server; see docs/automation.md. Fill in SECRET, URL, SHA256, and the server
+# Use the same user data for every server; see docs/up.md. Fill in SECRET, URL, SHA256, and the server
 # names after --with.
 write_files:
   - path: /etc/lockstep/secret

@@ -9,10 +9,10 @@ on:
       - Dockerfile
       - compose.yaml
       - deploy/**
-      - docs/automation.md
-      - docs/containers.md
+      - docs/docker.md
       - docs/install.md
       - docs/mirror.md
+      - docs/up.md
       - lockstep
       - pom.xml
       - scripts/build/**

@@ -1,5 +1,5 @@
 ---
-# Sets up the servers, adds new servers, and upgrades existing servers. See docs/automation.md.
+# Sets up the servers, adds new servers, and upgrades existing servers. See docs/up.md.
 - name: Replicate one folder to all servers
   hosts: lockstep
   become: true

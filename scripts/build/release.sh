@@ -1,9 +1,12 @@
 #!/usr/bin/env bash
 # Builds all files of a release into target/release, from a fresh clone of the current commit.
-# Usage: release.sh [TAG]
+# Usage: release.sh [--key FILE [--repositories DIRECTORY]] [TAG]
+# With the secret OpenPGP key in FILE, the release is signed, and its packages are added to the apt and dnf repositories
+# in DIRECTORY (default: target/repositories).
 # If TAG is given, the script first checks that TAG is `v` followed by the version. docs/inside/releasing.md lists
 # the release files and the required tools.
 set -eu -o pipefail
+caller=$PWD
 cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.."
 # shellcheck source=scripts/build/jdk.sh
 . scripts/build/jdk.sh
@@ -13,6 +16,8 @@ fail() {
   echo "release.sh: $*" >&2
   exit 1
 }
+
+usage() { fail "usage: release.sh [--key FILE [--repositories DIRECTORY]] [TAG]"; }
 
 # Exits with an error if PROGRAM is not installed. Usage: need PROGRAM REMEDY
 need() { command -v "$1" >/dev/null || fail "$1 is missing: $2"; }
@@ -27,9 +32,23 @@ image() {
   docker save "lockstep:$version" | gzip --no-name >"$files/lockstep-$version-image-$1.tar.gz"
 }
 
+key='' repositories=''
+while [[ ${1:-} == -* ]]; do
+  [[ -n ${2:-} && $1 =~ ^--(key|repositories)$ ]] || usage
+  printf -v "${1#--}" %s "$(cd -- "$caller" && realpath --canonicalize-missing -- "$2")"
+  shift 2
+done
+[ $# -le 1 ] || usage
+[[ -n $key || -z $repositories ]] || fail "repositories must be signed: add --key FILE"
+repositories=${repositories:-$PWD/target/repositories}
+for deleted in "$PWD"/target/release{,-build}; do
+  [[ $key != "$deleted"/* && $repositories/ != "$deleted"/* ]] || fail "the build deletes $deleted: keep the key and the repositories elsewhere"
+done
+
 version=$(scripts/build/version.sh)
 [ "${1:-v$version}" = "v$version" ] || fail "the tag $1 does not match the version $version in pom.xml"
 [ "$(uname -m)" = x86_64 ] || fail "a release must be built on an amd64 machine, because its JDK becomes the runtime of the packages"
+[ -z "$key" ] || scripts/build/repositories.sh check "$key" "$repositories"
 need git "apt install git"
 need mvn "apt install maven"
 need rpmbuild "apt install rpm"
@@ -73,10 +92,17 @@ cp LICENSE deploy/helm/lockstep
 helm package deploy/helm/lockstep --version "$version" --app-version "$version" --destination "$files" >/dev/null
 scripts/build/manifest.sh --set-string "image.tag=$version" >"$files/lockstep-$version-kubernetes.yaml"
 
-(cd -- "$files" && sha256sum -- *) >target/SHA256SUMS
-mv target/SHA256SUMS "$files"
+if [ -n "$key" ]; then
+  step "signing, and adding the packages to the repositories in $repositories"
+  scripts/build/repositories.sh sign "$key" "$files"
+  scripts/build/repositories.sh add "$key" "$repositories" "$files"/*.{deb,rpm}
+else
+  (cd -- "$files" && sha256sum -- *) >target/SHA256SUMS
+  mv target/SHA256SUMS "$files"
+fi
 mv -- "$files" "$release"
 cd -- "$release"
 rm -rf -- "$work"
 step "done: $release"
 du -h -- *
+[ -n "$key" ] || echo "release.sh: this release is unsigned and has no apt or dnf repositories, because --key was not given" >&2

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Checks the formatting of the Java sources, and runs the linters on the scripts. A linter that is not installed is left
-# out with a note on standard error; with CI=true, that is a failure.
+# Checks the formatting of the Java sources, runs the linters on the scripts, and builds the manual's site. A tool that
+# is not installed is left out with a note on standard error; with CI=true, that is a failure.
 #
-#   lint.sh [CHECK ...]     java, shell, python, javascript; default: all
+#   lint.sh [CHECK ...]     java, shell, python, javascript, site; default: all
 set -eu -o pipefail
 cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.."
 
@@ -11,14 +11,18 @@ sources() {
   find . \( -name .git -o -name node_modules -o -path ./target -o -path ./data \) -prune -o -type f \( "$@" \) -print0
 }
 
+leave_out() {
+  echo "lint.sh: $1 is not installed, so that check is left out; .ci/install installs it" >&2
+  [ "${CI:-}" != true ]
+}
+
 # lint LINTER OPTION...: runs the linter on the files that are named on standard input, if there are any.
 lint() {
   if command -v "$1" >/dev/null; then
     xargs --null --no-run-if-empty "$@" 2>&1
   else
     cat >/dev/null
-    echo "lint.sh: ${1##*/} is not installed, so that check is left out; .ci/install installs it" >&2
-    [ "${CI:-}" != true ]
+    leave_out "${1##*/}"
   fi
 }
 
@@ -46,7 +50,15 @@ check_javascript() {
     lint scripts/lint/node_modules/.bin/eslint --config scripts/lint/eslint.config.js --max-warnings 0
 }
 
-[ $# -gt 0 ] || set -- java shell python javascript
+check_site() {
+  if command -v mkdocs >/dev/null; then
+    scripts/build/site.sh 2>&1
+  else
+    leave_out mkdocs
+  fi
+}
+
+[ $# -gt 0 ] || set -- java shell python javascript site
 status=0
 for check in "$@"; do
   case $check in
@@ -54,7 +66,8 @@ for check in "$@"; do
     shell) check_shell ;;
     python) check_python ;;
     javascript) check_javascript ;;
-    *) echo "lint.sh: there is no check $check; use java, shell, python or javascript" >&2; exit 2 ;;
+    site) check_site ;;
+    *) echo "lint.sh: there is no check $check; use java, shell, python, javascript or site" >&2; exit 2 ;;
   esac || status=1
 done
 exit "$status"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests the procedures in docs/automation.md with the files in deploy/. Ansible sets up, extends and upgrades a cluster
+# Tests the procedures in docs/up.md with the files in deploy/. Ansible sets up, extends and upgrades a cluster
 # over ssh. Then cloud-init adds a server at its first boot, and one server leaves. The servers are containers on this
 # machine, each with its own systemd.
 #

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the image and tests the procedures in docs/containers.md. The Docker engine runs on a simulated machine from
+# Builds the image and tests the procedures in docs/docker.md. The Docker engine runs on a simulated machine from
 # scripts/tests/machines.sh.
 #
 #   sudo scripts/tests/docker.sh DIRECTORY     uses the archives that `mvn -Pdist package` has built in DIRECTORY
@@ -29,9 +29,9 @@ finish() {
 }
 trap finish EXIT
 
-# Runs the commands that docs/containers.md shows below the given heading.
+# Runs the commands that docs/docker.md shows below the given heading.
 follow() {
-  on host timeout 300 bash -exc "$(sed -n "/^#* $1\$/,/^#/s/^    //p" "$root/docs/containers.md")"
+  on host timeout 300 bash -exc "$(sed -n "/^#* $1\$/,/^#/s/^    //p" "$root/docs/docker.md")"
 }
 
 # application NODE USER SCRIPT: runs the script as USER in a new container that mounts the node's folder.
@@ -52,7 +52,7 @@ mkdir "$checkout/target"
 cp "$built"/target/lockstep-*-linux-*.tar.gz "$checkout/target"
 (cd "$root" && cp --parents Dockerfile .dockerignore compose.yaml src/dist/container.sh "$checkout")
 
-check "the first commands of the page start three healthy nodes" '.*node3.*' follow Containers
+check "the page's Compose commands start three healthy nodes" '.*node3.*' follow 'Running nodes in containers'
 check "owners are numbers" numbers node 2 owners
 
 # --- owners ---

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the Helm chart on real kubelets, and checks the statements in docs/kubernetes.md, including each row of its
-# table of failures.
+# table of failures. The step `database` follows the failover recipe in docs/databases.md, and needs sqlite3.
 #
 #   sudo scripts/tests/kubernetes.sh DIRECTORY [STEP...]
 #
@@ -16,9 +16,11 @@ root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
 . "$root/scripts/tests/machines.sh"
 # shellcheck source=scripts/tests/kubernetes_cluster.sh
 . "$root/scripts/tests/kubernetes_cluster.sh"
+# shellcheck source=scripts/tests/failover_checks.sh
+. "$root/scripts/tests/failover_checks.sh"
 
 steps=(sharing refusal moving reading deleted_pod halted_deletions killed_node empty_disk cut_off no_majority deleted_claim
-  full_disk other_nodes application uninstall manifest recovery replacement)
+  full_disk other_nodes database application uninstall manifest recovery replacement)
 nodes=(node1 node2 node3)
 
 # --- checks ---
@@ -561,6 +563,70 @@ replacement() {
     check "the volume is rewound to version $round" '.*' lockstep node5 rewind --volume default/archive --to "${indexes[round]}" --yes
     soon "it has every byte of that version" "${digests[round]}" inside reader "$digest"
   done
+}
+
+# --- steps: a SQLite database ---
+
+reports() { echo "$machines/node$1/lib/app"; }
+
+has_all_until() { has_transactions 0 "$2" "$(directory "node$1" orders)"/*.db; }
+
+# Creates a Deployment of failover_application.sh, with the fields from the manual.
+deploy_recipe() {
+  kubectl patch --local --filename - --patch "$(recipe yaml)" --output yaml <<END | kubectl apply --filename -
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: app}
+spec:
+  selector: {matchLabels: {app: app}}
+  template:
+    metadata: {labels: {app: app}}
+    spec:
+      securityContext: {runAsUser: 33, runAsGroup: 33}
+      containers:
+        - name: main
+          image: debian:bookworm-slim
+          command: [/own/failover_application.sh, /data/app.db, /own]
+          volumeMounts: [{name: data, mountPath: /data}, {name: own, mountPath: /own}]
+      volumes:
+        - {name: data, persistentVolumeClaim: {claimName: orders}}
+        - {name: own, hostPath: {path: /var/lib/app}}
+END
+}
+
+database() {
+  local n old killed
+  for n in 1 2 3; do
+    install_application "$n"
+  done
+  claim orders
+  check "the recipe is applied" '.*' deploy_recipe
+  await "the application runs" is_in_turn 1
+
+  old=$(writer)
+  kubectl cordon "node$old" >/dev/null
+  kubectl rollout restart deployment/app >/dev/null
+  await "the application runs on one other node" is_in_turn 2
+  check "a planned move loses nothing" 'integrity ok, 0 .*' last_move
+  tell
+  kubectl uncordon "node$old" >/dev/null
+
+  old=$(writer)
+  kill_machine "node$old"
+  killed=$(now)
+  await "the application runs on one other node" is_in_turn 3
+  check "node$old is killed, and node$(writer) takes over" 'integrity ok, [0-9]{1,2} .*' last_move
+  tell
+  start_node "node$old"
+  healthy
+  soon "the last transactions of node$old return with it" '' has_all_until $((6 - old - $(writer))) "$killed"
+  check "the application is stopped" '.*' kubectl delete deployment app --cascade=foreground --timeout 3m
+  check "the old pod has not written again" '' is_in_turn 3
+  for n in 1 2 3; do
+    soon "node$n has those after the failure in the database" '' has_transactions "$killed" "$(now)" "$(directory "node$n" orders)/app.db"
+    soon "and all $(transactions | wc -l) transactions in the database or a conflict copy" '' has_all_until "$n" "$(now)"
+  done
+  output=$(ls -m "$(directory node1 orders)") && tell
 }
 
 # --- steps: installations ---

@@ -14,6 +14,8 @@ root=$(cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.." && pwd)
 checkout=$(readlink -e -- "${1:?name a checkout}")
 # shellcheck source=scripts/tests/machines.sh
 . "$root/scripts/tests/machines.sh"
+# shellcheck source=scripts/tests/signing.sh
+. "$root/scripts/tests/signing.sh"
 isolate "$@"
 
 version=$("$checkout/scripts/build/version.sh")
@@ -54,16 +56,24 @@ line='release.sh: [^[:cntrl:]]*'
 check "a tag of another version is refused" "${line}does not match${line#* }" fails "$checkout/scripts/build/release.sh" v0.0.1
 check "without an engine, one line says so" "${line}cannot connect to a Docker engine${line#* }" \
   fails env "DOCKER_HOST=unix://$machines/none" "$checkout/scripts/build/release.sh"
-"$checkout/scripts/build/release.sh" "v$version"
+check "a file without a key is refused" "repositories.sh: ${line#* }no secret OpenPGP key${line#* }" \
+  fails "$checkout/scripts/build/release.sh" --key "$checkout/LICENSE"
+check "repositories need a key" "${line}add --key FILE" fails "$checkout/scripts/build/release.sh" --repositories "$machines/site"
+make_key "$machines/key"
+"$checkout/scripts/build/release.sh" --key "$machines/key" --repositories "$machines/site" "v$version"
 
 cd -- "$release"
 check "the checksums hold" '' sha256sum --check --quiet SHA256SUMS
-check "they cover all other files" "$(printf '%s\n' * | grep -cvx SHA256SUMS)" grep -c . SHA256SUMS
+check "they cover all other files" "$(printf '%s\n' * | grep -cv ^SHA256SUMS)" grep -c . SHA256SUMS
+gpg --homedir "$machines/client" --dearmor <"$machines/site/lockstep.asc" >"$machines/public.gpg"
+check "they are signed" '.*Good signature.*' gpgv --keyring "$machines/public.gpg" SHA256SUMS.asc SHA256SUMS
 check "the list has libraries of each kind" 5 grep -cE 'zstd-jni \| 1|:marked |:picocli |:grpc-core |^\| OpenJDK' LIBRARIES.md
 for kind in amd64:x86_64 arm64:aarch64; do
   deb=lockstep_${version}_${kind%:*}.deb rpm=lockstep-$version.${kind#*:}.rpm
   check "$deb has the version" "${version/-/\~}\+.*\.g$commit" dpkg-deb --field "$deb" Version
   check "$rpm has the same" '' test "$output" = "$(rpm --query --queryformat '%{VERSION}' --package "$rpm")"
+  check "the apt repository has $deb" '' cmp "$deb" "$machines"/site/apt/pool/*_"${kind%:*}".deb
+  check "the dnf repository has $rpm" '' cmp "$rpm" "$machines"/site/rpm/*."${kind#*:}".rpm
   contains "$deb" lib/lockstep/ lockstep-sync.1.gz
   contains "$rpm" lib/lockstep/ lockstep-sync.1.gz
   contains "lockstep-$version-linux-${kind%:*}.tar.gz" '' lockstep-sync.1

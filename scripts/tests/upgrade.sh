@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests the rolling upgrade in docs/upgrading.md on three servers from scripts/tests/systemd_servers.sh. The servers
 # start with the package of an earlier commit. They are upgraded to a release one at a time, while a program writes on
-# each of them.
+# each of them. They get the release's package with apt, from a signed repository on loopback.
 #
 #   sudo scripts/tests/upgrade.sh RELEASE COMMIT     RELEASE is the output directory of scripts/build/release.sh
 #
@@ -14,6 +14,8 @@ new=$(readlink -e -- "${1:?name the directory of a release}"/lockstep_*_amd64.de
 earlier=${2:?name the commit to upgrade from}
 # shellcheck source=scripts/tests/systemd_servers.sh
 . "$(dirname -- "$(readlink -f -- "$0")")/systemd_servers.sh"
+# shellcheck source=scripts/tests/signing.sh
+. "$root/scripts/tests/signing.sh"
 version=$(dpkg-deb --field "$new" Version)
 commit=${version##*.g}
 version=${version%%[+~]*}
@@ -29,11 +31,11 @@ said() { grep -qF -- "$1" "$work/answer"; }
 is_same() { inside "$1" lockstep status >"$work/answer" && said 'All 3 nodes hold the same folder.'; }
 has() { inside "$1" test -e "/srv/shared/$2"; }
 
-# install SERVER PACKAGE [OPTION]: installs the package, and waits until `status` reports identical folders, as
+# install SERVER ARGUMENT...: runs `apt install`, and waits until `status` reports identical folders, as
 # docs/upgrading.md instructs.
 install() {
-  inside "$1" "rm -f lockstep_*.deb && ln $2/lockstep_*_amd64.deb ."
-  page "$1" "apt install ${3:+$3 }./lockstep_*_amd64.deb"
+  page "$1" apt update
+  page "$1" apt install "${@:2}"
   wait_for "server$1 says that all hold the same folder" is_same "$1"
   sed 's/^/         /' "$work/answer"
 }
@@ -69,18 +71,22 @@ if [ ! -e "$built/.complete" ]; then
   touch "$built/.complete"
 fi
 
+make_key "$work/key"
+"$root/scripts/build/repositories.sh" add "$work/key" "$work/site" "$built"/target/lockstep_*_amd64.deb
+mkdir -p "$work/server1/upper/root"
+cp "$built"/target/lockstep_*_amd64.deb "$work/server1/upper/root"
+
 hub
 for i in 1 2 3; do
-  mkdir -p "$work/server$i"/upper/root/{old,new}
-  cp "$built"/target/lockstep_*_amd64.deb "$work/server$i/upper/root/old"
-  cp "$new" "$work/server$i/upper/root/new"
   server "$i"
 done
 
 say "=== Three servers with $earlier, and a history"
 for i in 1 2 3; do
   wait_for "systemd on server$i" inside "$i" systemctl is-system-running --quiet
-  on "$i" 'apt install ./old/lockstep_*_amd64.deb'
+  serve "$i" "$work/site"
+  commands=$(commands_of '# Installing')
+  on "$i" "set -e; $commands"
 done
 on 1 lockstep init --folder /srv/shared
 for i in 2 3; do
@@ -110,15 +116,16 @@ for i in 1 2 3; do
   writers+=($!)
 done
 flows
-install 1 new
+"$root/scripts/build/repositories.sh" add "$work/key" "$work/site" "$new"
+install 1 lockstep
 wait_for "the status names the builds" inside 1 'lockstep status | grep "Builds differ:"'
 flows
 say "=== The first server goes back"
-install 1 old --allow-downgrades
+install 1 --allow-downgrades './lockstep_*_amd64.deb'
 flows
 say "=== All three"
 for i in 1 2 3; do
-  install "$i" new
+  install "$i" lockstep
   page "$i" lockstep --version
   check "server$i is upgraded" said "$version ($commit)"
   flows

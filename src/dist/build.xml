@@ -26,6 +26,11 @@
     <pack from="${home}" architecture="amd64" machine="x86_64" java=""/>
     <pack if:true="${dist.all}" from="${dist}/arm64" architecture="arm64" machine="aarch64"
           java=", openjdk-25-jre-headless | temurin-25-jre | temurin-25-jdk"/>
+    <!-- Repeats the warning at the end of a build without -q, where it is seen. -->
+    <exec executable="sh" failonerror="true">
+      <arg value="src/dist/rpms.sh"/>
+      <arg value="${dist.all}"/>
+    </exec>
   </target>
 
   <!-- Copies a library without some of its files. -->
