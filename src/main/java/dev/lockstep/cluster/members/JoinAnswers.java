@@ -244,12 +244,13 @@ public record JoinAnswers(
         Wire.Member asking = Messages.decode(Wire.Member.parser(), request);
         Member newcomer = MemberCodec.decode(asking);
         boolean isItself = !newcomer.store().isKey() || caller.store().equals(Optional.of(newcomer.store()));
-        if (!isItself || !members.isAdmitted(newcomer)) {
+        boolean isReader = MemberList.has(members.readers(), newcomer.store());
+        if (!isItself || !(isReader || members.isAdmitted(newcomer))) {
             throw new Refused(newcomer.node() + " may not join with this state directory. To add a new node, run"
                     + " `lockstep invite` on a member. To replace a node that has lost its state directory, run this"
                     + " on a member: lockstep members replace " + newcomer.node());
         }
-        if (MemberList.has(members.readers(), newcomer.store())) {
+        if (isReader) {
             if (standing == Standing.READER) {
                 return Bytes.EMPTY;
             }

@@ -28,6 +28,9 @@ public final class Promotion {
     /// The maximum number of printed messages that are remembered. Suppressing repeats keeps the output short
     /// when several members refuse the node in turn.
     private static final int LINES_MAX = 64;
+    /// The node asks again after its member list has been uncommitted for this many rounds. The leader that sent the
+    /// list may have failed, and the next leader sends nothing to a node that is not in its own list.
+    private static final int UNCOMMITTED_ROUNDS_MAX = 50;
 
     private final Member self;
     private final JoinTerms.Duty duty;
@@ -38,6 +41,7 @@ public final class Promotion {
     private final Consumer<String> tell;
     private final Set<String> told = new HashSet<>();
     private volatile boolean hasJoined;
+    private int uncommittedRounds;
 
     /// The folder of the node that joins.
     public interface Newcomer {
@@ -80,20 +84,27 @@ public final class Promotion {
     ///
     /// @return the pause before the next round, or empty once the node has its final role
     public Optional<Duration> round() throws InterruptedException {
+        // The index is read first, because a list may be overwritten before the commit index reaches it.
+        long commitIndex = consensus.status().commitIndex();
         MemberList now = consensus.members();
+        boolean isCommitted = commitIndex >= now.logIndex();
+        uncommittedRounds = isCommitted ? 0 : uncommittedRounds % UNCOMMITTED_ROUNDS_MAX + 1;
         if (isIn(now.voters())) {
             hasJoined = true;
-            return Optional.empty();
+            return isCommitted ? Optional.empty() : Optional.of(RETRY);
         }
         // Until the log has a member list, this node sees itself as the only member.
         if (now.logIndex() < 0 || !isIn(now.learners())) {
-            ask(duty.isReader() ? JoinAnswers.READ : JoinAnswers.ENTER);
+            ask(duty.isReader() ? JoinAnswers.READ : JoinAnswers.ENTER, this::tellOnce);
+        } else if (uncommittedRounds == UNCOMMITTED_ROUNDS_MAX) {
+            // Nothing is printed, because a member that restarts while there is no leader also gets here.
+            ask(duty.isReader() ? JoinAnswers.READ : JoinAnswers.ENTER, _ -> {});
         } else if (!hasJoined) {
             hasJoined = folder.hasPlacedAll() && joined();
         } else if (duty.isReader() || isIn(now.readers())) {
-            return Optional.empty();
+            return isCommitted ? Optional.empty() : Optional.of(RETRY);
         } else {
-            ask(duty == JoinTerms.Duty.WITNESS ? JoinAnswers.WITNESS : JoinAnswers.VOTE);
+            ask(duty == JoinTerms.Duty.WITNESS ? JoinAnswers.WITNESS : JoinAnswers.VOTE, this::tellOnce);
         }
         return Optional.of(RETRY);
     }
@@ -113,7 +124,7 @@ public final class Promotion {
     }
 
     /// Sends the request to one member after the other, until a member accepts it.
-    private void ask(String method) throws InterruptedException {
+    private void ask(String method, Consumer<String> refusals) throws InterruptedException {
         List<Target> asked = new ArrayList<>(known);
         consensus.members().voters().stream()
                 .filter(voter -> !voter.node().equals(self.node()))
@@ -128,7 +139,7 @@ public final class Promotion {
                 Futures.await(calls.call(member, method, request, CHANGE_TIMEOUT), CHANGE_TIMEOUT);
                 return;
             } catch (IOException notNow) {
-                tellOnce("the member at " + member.address() + " has not admitted this node yet: "
+                refusals.accept("the member at " + member.address() + " has not admitted this node yet: "
                         + notNow.getMessage());
             }
         }
