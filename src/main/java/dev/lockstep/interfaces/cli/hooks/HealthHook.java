@@ -1,7 +1,6 @@
 package dev.lockstep.interfaces.cli.hooks;
 
 import dev.lockstep.base.model.Bytes;
-import dev.lockstep.base.model.Checksum;
 import dev.lockstep.disk.state.DurableFiles;
 import dev.lockstep.history.lock.LockState;
 import dev.lockstep.interfaces.cli.client.ApiClient;
@@ -27,9 +26,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Runs a hook when the lasting findings of one folder change. Each instance needs its own thread.
 ///
-/// All servers see the same change. The first one to get the hook's lock runs the command, and records a checksum of
-/// the findings with the lock, so that the others skip it. A server that cannot get the lock runs the command anyway,
-/// because a repeated notification is better than none.
+/// All servers see the same change. The first one to get the hook's lock runs the command, and updates the
+/// [ReportedFindings], so that the others skip it. A server that cannot get the lock runs the command anyway, because a
+/// repeated notification is better than none.
 final class HealthHook {
     private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(1);
     private static final long RETRY_MILLIS_MAX = 300_000;
@@ -42,6 +41,7 @@ final class HealthHook {
     private final ApiClient.Connection connection;
     private final Path stateFile;
     private final Path sentFile;
+    private final ReportedFindings reported = new ReportedFindings();
     private Notification sent = Notification.of("(unknown)", "this server", List.of(), List.of());
     private volatile @Nullable Instant failed;
 
@@ -80,10 +80,12 @@ final class HealthHook {
                         : Stream.empty();
                 coming = lasting.see(Stream.concat(coming.stream(), stopped).toList(), List.of(), System.nanoTime());
             }
-            if (checksum(lasting.all()) == checksum(sent.findings())) {
-                failed = null;
+            reported.see(coming);
+            Notification next = Notification.of(sent.folder(), sent.node(), sent.findings(), lasting.all());
+            if (next.hasChanges()) {
+                deliver(next, coming);
             } else {
-                deliver(Notification.of(sent.folder(), sent.node(), sent.findings(), lasting.all()), coming);
+                failed = null;
             }
             Instant since = failed;
             Thread.sleep(
@@ -106,14 +108,13 @@ final class HealthHook {
 
     private void deliver(Notification next, List<Finding> coming) throws InterruptedException {
         HookCommand.Ending ending = null;
-        LeasedLock lock = isIsolated(coming) ? null : lock();
+        LeasedLock lock = ReportedFindings.isIsolated(coming) ? null : lock();
         try {
-            boolean isKnown = lock != null && isKnown(lock.recorded(), next, coming);
-            // No other server can know what this server sent while it was isolated.
-            boolean isHandled = isKnown && !isIsolated(sent.findings());
-            ending = isHandled ? new HookCommand.Ending(true, "done by another server") : next.send(hook);
-            if (lock != null && !isKnown && ending.isDone()) {
-                lock.record(checksum(next.findings()));
+            ReportedFindings.News news = reported.news(lock == null ? 0 : lock.recorded(), sent.findings(), next);
+            boolean isNew = news.notification().hasChanges();
+            ending = isNew ? news.notification().send(hook) : new HookCommand.Ending(true, "done by another server");
+            if (lock != null && isNew && ending.isDone()) {
+                lock.record(news.checksum());
             }
         } catch (IOException failure) {
             ending = ending == null ? new HookCommand.Ending(false, "failed: " + failure.getMessage()) : ending;
@@ -139,25 +140,5 @@ final class HealthHook {
         } catch (IOException unavailable) {
             return null;
         }
-    }
-
-    private static boolean isIsolated(List<Finding> findings) {
-        return findings.stream()
-                .anyMatch(one -> one.is(FindingCode.NO_QUORUM)
-                        || one.is(FindingCode.NO_LEADER)
-                        || one.is(FindingCode.NODE_UNREACHABLE));
-    }
-
-    /// Returns whether the recorded notification covers a change. Its sender may be ahead of this server. It may
-    /// also have reported this server as down, and that record has to stay until the others report the return.
-    static boolean isKnown(long recorded, Notification next, List<Finding> coming) {
-        String absence = FindingCode.MEMBER_DOWN.text() + " " + next.node();
-        return Stream.of(next.findings(), coming)
-                .anyMatch(all -> recorded == checksum(all) || recorded == checksum(all, absence));
-    }
-
-    static long checksum(List<Finding> findings, String... moreKeys) {
-        Stream<String> keys = Stream.concat(findings.stream().map(Finding::key), Stream.of(moreKeys));
-        return new Checksum().add(Bytes.utf8(keys.sorted().toList().toString())).value() >>> 1;
     }
 }

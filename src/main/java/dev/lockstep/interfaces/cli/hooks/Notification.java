@@ -43,6 +43,10 @@ public record Notification(
                 folder, node, "Lockstep: " + lines.getFirst(), String.join("\n", lines) + "\n", begun, ended, now);
     }
 
+    boolean hasChanges() {
+        return !begun.isEmpty() || !ended.isEmpty();
+    }
+
     /// Runs the hook's command. It does not run in the folder, because the folder may be the problem.
     HookCommand.Ending send(Hook hook) throws IOException, InterruptedException {
         // A file system in memory still has space when the disk is full.
