@@ -408,6 +408,8 @@ final class HistoryIT {
     @Test
     void traceShowsTheStagesOfAnEditOnEachNode() throws Exception {
         Area area = SHARED.area();
+        // A file that is found by the first listing of its directory has no stage `read`.
+        assertThat(command(cluster.node(2), "sync").code()).isZero();
         area.write(cluster.node(2), "traced", "an edit");
         area.awaitContent(cluster.node(1), "traced", "an edit");
         area.awaitContent(cluster.node(3), "traced", "an edit");
