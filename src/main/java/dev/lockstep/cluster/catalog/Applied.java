@@ -48,7 +48,6 @@ public record Applied(
         Map<Digest, Bytes> contents,
         List<Superseded> superseded) {
     public Applied {
-
         outcomes = List.copyOf(outcomes);
         touched = Collections.unmodifiableSequencedSet(new LinkedHashSet<>(touched));
         contents = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(contents));

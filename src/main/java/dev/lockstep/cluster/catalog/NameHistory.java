@@ -44,7 +44,6 @@ public final class NameHistory {
     NameHistory(Catalog.View view, RelativePath path) {
         this.view = view;
         this.reader = new HistoryReader(view.records());
-
         this.live = view.find(path);
         // Files that were renamed by one change share a revision. It names the file that was at this path first.
         live.flatMap(reader::current).ifPresent(this::add);

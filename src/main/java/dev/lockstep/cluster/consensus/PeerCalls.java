@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 /// Direct remote calls between nodes, which bypass the Raft log. Examples are the calls to found a cluster and to
 /// fetch file contents. The calls use the same port as Raft.
 public interface PeerCalls extends AutoCloseable {
-
     /// The name of the call that members exchange periodically. See `LinkSurvey`.
     String GREETING = "line.greeting";
 

@@ -25,7 +25,6 @@ import java.util.TreeMap;
 ///     not respond, or if its version is too old for this report
 public record Departure(
         MemberList members, Member leaving, long logIndex, Set<NodeId> answering, Map<NodeId, Holdings> holdings) {
-
     public Departure {
         answering = Set.copyOf(answering);
         holdings = Map.copyOf(holdings);

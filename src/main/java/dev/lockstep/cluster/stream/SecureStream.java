@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// A connection with TLS. Each system call reads or writes several TLS records, which halves the cost of the
 /// system calls.
 public final class SecureStream implements Stream {
-
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final PlainStream plain;

@@ -397,7 +397,6 @@ public final class ContentStore {
 
     /// Like [#isStored], but does not search the memory.
     public boolean isOnDisk(Digest digest) throws IOException {
-
         // Another thread may move the content between two of these checks. The history is checked last, because
         // contents move from the other locations into the history.
         return inFolder.has(digest)

@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 /// Erases the backup copies that were saved before local changes were reverted (see [UndoneFiles]). The copies
 /// are selected by path, because the catalog may already have dropped the history record for a copy. Thread-safe.
 public record ErasableCopies(FolderRoot state, UndoneIndex index, UnsentRecords unsent, UndoneUsage use) {
-
     /// Decides which copies to erase.
     public interface Choice {
         /// Returns whether the catalog currently refers to the file content with this digest.

@@ -32,7 +32,6 @@ public record IndexRecord(
         Stamp stamp,
         boolean isSettled,
         Writer writer) {
-
     /// The name and the attributes that this node is about to give the file.
     ///
     /// @param longer the content that the file will have after this node has appended to it; empty if no append

@@ -380,7 +380,6 @@ public final class Owners {
                 .map(who -> who + " can read root's private file ")
                 .filter(start -> unset.stream().noneMatch(line -> line.startsWith(start)))
                 .ifPresent(start -> unset.add(start + file + " here"));
-
         AccessLists lists = AccessLists.in(agreed.group());
         if (lists.isEmpty() && (left.lists() == null || left.lists().isEmpty())) {
             return;

@@ -24,7 +24,6 @@ import org.slf4j.LoggerFactory;
 /// the other members. If the disk is restored from an older image, the erased bytes reappear and the marker is
 /// lost, so the node repeats the erasure.
 public final class ErasureLoop {
-
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final Duration REST_MAX = Duration.ofSeconds(10);
     private static final Duration PAUSE_MIN = Duration.ofMillis(100);

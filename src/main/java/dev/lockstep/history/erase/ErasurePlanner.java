@@ -22,7 +22,6 @@ import java.util.function.Supplier;
 /// Counts the versions in an [ErasureSelection], and finds other paths that have the same contents. Not
 /// thread-safe.
 final class ErasurePlanner {
-
     private static final int SHARED_MAX = 100;
 
     private final Catalog.View view;

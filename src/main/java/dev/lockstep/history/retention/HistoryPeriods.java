@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
 /// once the folder approaches the fixed history limits of that release. Later periods begin only while the folder
 /// is smaller than its recorded peak size, so that an idle folder adds nothing to the log.
 public final class HistoryPeriods {
-
     /// The catalog starts to track the folder's peak size when the folder exceeds one fifth of the default
     /// history size or of the maximum number of records.
     private static final int APPROACH_PART = 5;

@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 /// @param leaving a voter that is about to be removed. Other servers can still copy contents from this voter, but
 ///     the voter does not count towards the majority
 record Keepers(List<NodeId> servers, Optional<NodeId> leaving) {
-
     Keepers {
         servers = servers.stream()
                 .filter(one -> !leaving.equals(Optional.of(one)))

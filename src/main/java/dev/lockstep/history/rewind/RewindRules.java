@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// changed in the meantime.
 record RewindRules(
         Catalog.View then, Catalog.View planned, Catalog.View now, Counterparts atPlan, Counterparts current) {
-
     RewindRules(Catalog.View then, Catalog.View planned, Catalog.View now, Counterparts atPlan) {
         this(then, planned, now, atPlan, new Counterparts(then, now));
     }

@@ -345,11 +345,9 @@ public record Barrier(
     /// @param entries the entries whose commits are waited for; an empty set means all entries
     public PlacedResult awaitPlaceable(long logIndex, Set<EntryId> entries, Duration timeout)
             throws InterruptedException {
-
         try {
             return new PlacedResult(Optional.empty(), await(replica.placed(logIndex, entries), timeout));
         } catch (IOException late) {
-
             ReplicaStatus status = replica.status().join();
             return new PlacedResult(
                     status.placedIndex() >= logIndex ? Optional.empty() : Optional.of(late(status, logIndex)),

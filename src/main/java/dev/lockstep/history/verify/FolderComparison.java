@@ -64,7 +64,6 @@ public record FolderComparison(
         // A peer makes two passes over its folder: the scan and the comparison.
         Duration patience = timeout.plus(passTimeout().multipliedBy(2));
         Map<NodeId, CompletableFuture<Bytes>> asked = questions.askAll(TREE, request, patience);
-
         List<TreeState> trees = new ArrayList<>(List.of(explained()));
         List<String> unreached = new ArrayList<>();
         for (Map.Entry<NodeId, CompletableFuture<Bytes>> one : asked.entrySet()) {

@@ -99,7 +99,6 @@ public record Gathering(NodeId self, Folder folder, PeerQuestions questions) {
             throws InterruptedException {
         Set<NodeId> absent = new TreeSet<>(questions.addressees());
         absent.removeIf(member -> member.equals(self) || answering.contains(member));
-
         Order order = new Order(top, rescan, System.nanoTime() + timeout.toNanos());
         Map<NodeId, CompletableFuture<Bytes>> asked = new TreeMap<>();
         answering.forEach(peer -> asked.put(peer, ask(peer, order)));
@@ -108,7 +107,6 @@ public record Gathering(NodeId self, Folder folder, PeerQuestions questions) {
         for (Map.Entry<NodeId, CompletableFuture<Bytes>> one : asked.entrySet()) {
             unsettled.addAll(answer(one.getKey(), one.getValue(), order, older));
         }
-
         long logIndex = -1;
         if (unsettled.isEmpty()) {
             try {

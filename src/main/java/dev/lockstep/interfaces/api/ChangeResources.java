@@ -97,7 +97,6 @@ final class ChangeResources {
     ///
     /// @return false if there is no quorum, in which case the error has been sent
     static boolean beginRead(Node node, ApiCall call, long neededIndex) throws IOException, InterruptedException {
-
         boolean isLocal = !call.parameters("consistency").contains("linearizable")
                 && neededIndex <= node.queries().changes().known().last();
         if (isLocal || node.queries().freshness().await(Duration.ZERO)) {

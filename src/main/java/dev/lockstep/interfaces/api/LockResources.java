@@ -94,7 +94,6 @@ record LockResources(Locks locks) {
 
     /// Root runs the hooks, so an ordinary user must not be able to hold them up.
     private boolean mayLock(Clearance sender, RelativePath path) {
-
         return sender.mayWrite(locks.files().follow(path)) && !(LockState.isOfHook(path) && sender.isGuest());
     }
 }

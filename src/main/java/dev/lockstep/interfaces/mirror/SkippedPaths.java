@@ -29,7 +29,6 @@ final class SkippedPaths {
 
     void report(RelativePath path, String reason) {
         if (reported.add(path)) {
-
             tell.accept("warning: " + path + " is skipped: " + reason);
         }
     }

@@ -222,7 +222,6 @@ final class UpdatePlan {
     /// Postpones the changes in a directory that a symlink leaves, as in a blue-green deployment. The mirror still
     /// serves that directory, although the server may already be filling it with the next release.
     private void postponeFormerTargets() {
-
         Set<RelativePath> former = new HashSet<>();
         NavigableSet<RelativePath> next = new TreeSet<>();
         operations.stream()

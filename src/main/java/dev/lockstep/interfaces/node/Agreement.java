@@ -38,7 +38,6 @@ record Agreement(
         Members members,
         PeerQuestions questions,
         PeerQuestions withWitness) {
-
     /// Starts the Raft log, and begins to answer the membership calls of other nodes.
     ///
     /// @param onApplied runs on the thread that applies commits, each time the catalog reaches a new log index

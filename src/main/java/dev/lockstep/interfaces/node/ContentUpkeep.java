@@ -69,7 +69,6 @@ record ContentUpkeep(Redundancy.Sources sources, HistoryKeeper history, HolderSu
             life.every("deposit", WitnessStore.ROUND, store::tryRound);
         } else {
             contents.setReclaimer(history.spaceReclaimer());
-
             StagedSweep sweep = new StagedSweep(sources, new StagedSweep.Log(consensus::readIndex, consensus::propose));
             life.every("staged", StagedSweep.ROUND, sweep::tryRound);
             life.paced("undone", undone::round);

@@ -27,7 +27,6 @@ public record Editing(
         Forgetter forgetter,
         OptionAgreement owners,
         OwnerConversion conversion) {
-
     static Editing of(NodeId self, Storage storage, Agreement agreement, Replication replication) {
         Workspace workspace = storage.stores().index().workspace();
         Catalog catalog = storage.catalog();

@@ -22,7 +22,6 @@ record Endpoint(
         MemberAddresses addresses,
         NetworkLinks lines,
         FoundingAnswers answers) {
-
     /// Opens the peer port. In a cluster that is not founded yet, waits indefinitely for the other founders.
     static Endpoint open(ThisRun run) throws StartRefused, IOException, InterruptedException {
         NodeConfig config = run.config();

@@ -16,7 +16,6 @@ import java.util.function.Supplier;
 /// up
 public record JoiningFolder(Precedence precedence, Supplier<OptionalLong> caughtUpIndex, FolderReplica replica, End end)
         implements Promotion.Newcomer {
-
     @FunctionalInterface
     public interface End {
         /// Records durably that the node has finished joining.

@@ -93,7 +93,6 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
         PeerPort port = endpoint.port();
         VoterSlots seats = new VoterSlots(endpoint.self(), agreement.consensus(), port);
         if (config.hasKeys()) {
-
             port.serve(BootstrapAnswers.PREFIX, answers.service(config.secret(), port));
             port.serve(
                     VoterSlots.ASK,

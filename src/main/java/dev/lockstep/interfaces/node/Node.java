@@ -55,7 +55,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A running node. It starts its subsystems in dependency order, and stops them when it is closed. Thread-safe.
 public final class Node implements AutoCloseable {
-
     private final long startedMillis = System.currentTimeMillis();
     private final ThisRun run;
     private final Endpoint endpoint;

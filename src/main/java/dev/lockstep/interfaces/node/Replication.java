@@ -39,7 +39,6 @@ record Replication(
         NodeLinks lines,
         CatchUp catchUp,
         long start) {
-
     /// Creates the subsystem, which immediately serves file contents to peers. The folder is not scanned or
     /// changed until [#begin] is called.
     static Replication open(ThisRun run, Endpoint endpoint, Storage storage, Agreement agreement)
@@ -68,7 +67,6 @@ record Replication(
         life.paced("lines", lines::round);
         transfer.shareWith(() -> members.readers().stream().map(Member::node).toList());
         port.streams().serve(transfer::serve);
-
         long start = run.directory().nextStart(InstantSource.system());
         Proposer.Cluster log = new Proposer.Cluster(
                 new ReaderGate(run.terms(), run.node(), agreement.consensus())::propose,

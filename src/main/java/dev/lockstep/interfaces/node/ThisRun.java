@@ -26,7 +26,6 @@ record ThisRun(
         JoinTerms terms,
         RunningTime runningTime,
         Lifecycle life) {
-
     static ThisRun begin(NodeConfig config, Lifecycle life) throws StartRefused, IOException, InterruptedException {
         Machine machine = Machine.real();
         config.check(machine);

@@ -5,7 +5,6 @@ import dev.lockstep.interfaces.node.status.CatchUpStatus;
 
 /// Formats the progress of a node that is catching up, for `join`, `status` and the dashboard.
 public record CatchUpText(CatchUpStatus progress) {
-
     /// Returns a text such as `1 200 of 30 000 files, 9.6 MB of 240 MB, about 48 seconds left`.
     public String line() {
         Long seconds = progress.secondsLeft();

@@ -119,7 +119,6 @@ final class ClusterFindings {
                 "You can read and save files on every node as usual. New changes are committed as soon as "
                         + Words.number(lacking) + " more " + (lacking == 1 ? "node is" : "nodes are")
                         + " reachable. No data is lost. There is no answer from " + MemberFacts.names(silent) + ".");
-
         draft.since = silent.stream().mapToLong(MemberFacts::heardMillis).max().orElse(facts.nowMillis());
         long first = silent.stream().mapToLong(MemberFacts::heardMillis).min().orElse(0);
         if (silent.size() > 1 && draft.since - first < SAME_MOMENT_MILLIS) {

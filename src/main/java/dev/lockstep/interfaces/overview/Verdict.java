@@ -31,7 +31,6 @@ public record Verdict(
         @Nullable Long done,
         @Nullable Long total,
         List<String> also) {
-
     public Verdict {
         steps = List.copyOf(steps);
         also = List.copyOf(also);

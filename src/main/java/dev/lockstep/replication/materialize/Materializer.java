@@ -94,7 +94,6 @@ public final class Materializer {
         this.locations = locations;
         this.staging = staging;
         this.takenOut = doubtful.takenOut();
-
         this.appends = new Appends(index, observation, takenOut.contents(), owners.xattrs(), new HashSet<>());
         this.removals = new Removals(folder, staging, doubtful, ignored);
         this.removedTrees = new RemovedTrees(folder, locations, staging, removals, takenOut);
@@ -192,7 +191,6 @@ public final class Materializer {
         if (staged == null) {
             return created.missing(by, at);
         }
-
         Location out = staged.at();
         IndexRecord record = NewEntries.record(by, item.diskName(), staged.stamp());
         if (!isUnchanged(at.root().stat(at.path()), item)) {

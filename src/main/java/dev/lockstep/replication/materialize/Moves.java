@@ -41,7 +41,6 @@ record Moves(
         Locations locations,
         Staging staging,
         Function<Step.Create, StepResult> place) {
-
     StepResult setAside(Item item, Inode directory, Location at) throws IOException {
         IndexRecord record = index.record(item.inode());
         return record == null

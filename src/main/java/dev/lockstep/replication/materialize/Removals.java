@@ -37,7 +37,6 @@ final class Removals {
     Removals(ObservedFolder folder, Staging staging, DoubtfulFiles doubtful, Materializer.IgnoredContents ignored) {
         this.index = folder.index();
         this.observation = folder.observation();
-
         this.staging = staging;
         this.doubtful = doubtful;
         this.ignored = ignored;

@@ -150,7 +150,6 @@ public final class OrderPass<K> {
     /// changes whose first, skipped version may be older than the moved change. Both lists are sorted first, so
     /// that one sweep is enough.
     private static <K> void moveBehind(List<Turn<K>> moved, List<Turn<K>> substitutes) {
-
         moved.sort(Comparator.comparing(turn -> turn.position, Completion.BY_EVENT));
         substitutes.sort(Comparator.comparing(turn -> turn.change.span().first(), Completion.BY_EVENT));
         Completion latest = Completion.EARLIEST;

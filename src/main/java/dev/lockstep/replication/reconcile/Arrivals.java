@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// as a half-deployed software release. A symlink to such a directory is written only after the missing files.
 /// For the same reason, such a directory does not replace another directory until the missing files have arrived.
 public final class Arrivals {
-
     private final Trees trees;
     private final Predicate<EntryId> open;
     private final Reconciler.Scope scope;

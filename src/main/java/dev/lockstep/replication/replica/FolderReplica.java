@@ -197,7 +197,6 @@ public final class FolderReplica implements AutoCloseable {
         this.times = new StageTimes(clock);
         this.loop = times.longestTask().measured(scheduling.loops(), this::takeTurn, scheduling.failed());
         this.background = new Background(scheduling.workers(), loop);
-
         Owners owners = new Owners(clock, stores.catalog()::hasOwnerNumbers, stores.catalog()::extendedAttributes);
         HeapBounds bounds =
                 new HeapBounds(stores.index().workspace(), thresholds.windowMax(), thresholds.changesBytesMax());
@@ -215,12 +214,10 @@ public final class FolderReplica implements AutoCloseable {
         this.scans = detection.scans();
         Backlog backlog = new Backlog(stores.catalog(), stores.index(), outgoing, clock);
         this.trees = new FolderTrees(stores.catalog(), new AgreedPaths(stores, disk.rules()), disk, backlog);
-
         StepRetries retries = new StepRetries(backlog.incoming(), clock);
         this.upkeep = upkeep(detection.proof(), thresholds.rescanEvery());
         this.proposing = proposing(detection, retries);
         this.placing = placing(detection.scanner(), retries, thresholds.wholeTreeFilesMin());
-
         Steps steps = placing.steps();
         PlacementProblems problems = placing.problems();
         this.window = new BacklogWindow(trees, steps, problems, upkeep.rescans()::isFirstScanDone);

@@ -80,11 +80,9 @@ final class LocalBarriers implements TurnTaker {
     }
 
     LocalBarriers(Scans scans, SubtreeFiles files, DeletionGuard guard, Steps steps, PlacementProblems problems) {
-
         this.scans = scans;
         this.files = files;
         this.observation = files.observation();
-
         this.guard = guard;
         this.backlog = files.backlog();
         this.steps = steps;

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Describes the state of a path's pending change, for `lockstep status PATH`. Only the control loop uses this class.
 record PathStates(FolderTrees trees, Scans scans, SubtreeFiles files, PlacementProblems problems, InstantSource clock) {
-
     /// The maximum number of pending paths that are examined for one directory.
     private static final int EXAMINED_MAX = 100;
 

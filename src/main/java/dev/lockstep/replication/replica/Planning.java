@@ -124,7 +124,6 @@ final class Planning implements TurnTaker {
             // Leave most of the time to the directory walk that the changes are waiting for.
             nextNanos = clock.getAsLong() + Math.min(3 * gate.wastedNanos(), WALK_NANOS_MAX);
         }
-
         backlog.requestPlanIf(backlog.hasMissed() && !proposals.isFull());
         return true;
     }

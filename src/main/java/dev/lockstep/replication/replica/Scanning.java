@@ -118,7 +118,6 @@ final class Scanning implements TurnTaker {
         hasYielded = backlog.isPlanPostponed() && !hasYielded && isLong;
         backlog.requestPlanIf(!hasYielded && scans.step(capacity()));
         plansSeen = backlog.plans();
-
         fullNanos = memory.isAbove(Watermark.FULL) ? OptionalLong.of(nowNanos) : OptionalLong.empty();
     }
 

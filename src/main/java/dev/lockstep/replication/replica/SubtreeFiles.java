@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// written to the folder. A file that is renamed into or out of a subtree counts as part of that subtree. Only
 /// the control loop uses this class.
 record SubtreeFiles(Catalog catalog, FolderIndex index, Observation observation, Locations locations, Backlog backlog) {
-
     Set<Inode> changed(Subtree subtree) {
         Set<Inode> files = new HashSet<>(observation.differing());
         files.addAll(backlog.outgoing().files(backlog.outgoing()::contains));

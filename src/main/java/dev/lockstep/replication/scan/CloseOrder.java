@@ -98,7 +98,6 @@ public final class CloseOrder {
     public CloseOrder(ObservedFolder folder, LongSupplier clock, EventDrains drains) {
         this.index = folder.index();
         this.observation = folder.observation();
-
         this.folder = folder;
         this.clock = clock;
         this.drains = drains;

@@ -114,7 +114,6 @@ final class DirectoryRenames {
                 && !(placed != null && observation.isRecordedDirectory(placed))) {
             return false;
         }
-
         Stamp stamp = folder.stat(to);
         Item item = stamp == null || stamp.kind() != Kind.DIRECTORY
                 ? null

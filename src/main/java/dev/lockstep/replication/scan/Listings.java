@@ -74,7 +74,6 @@ final class Listings {
 
     private void listAll(Cause cause) {
         List<Reached> directories = List.copyOf(toList);
-
         toList.clear();
         if (cause == Cause.SCAN) {
             // A full scan checks many files and finds few changes, so it runs outside the control loop.

@@ -326,7 +326,6 @@ public final class NameEvents {
         long sinceNanos = in.getLong();
         long key = in.getLong();
         long drain = in.getLong();
-
         Event event = new Event(paths.reader().apply(in), first, last, sinceNanos);
         event.key = key;
         event.drain = drain;

@@ -110,7 +110,6 @@ public final class ScanMemory {
     /// Returns whether nothing is in progress for the file, and a later scan will find it at the path. If an ancestor
     /// was renamed, the scan of the new name may have passed the file already.
     private boolean isAtRest(Item item, RelativePath path) {
-
         Stamp now = folder.undecided().contains(item.inode())
                         || order.dirty().contains(path)
                         || largeReads.paths().contains(path)

@@ -139,13 +139,11 @@ public final class Scans {
             Events events,
             Background background,
             LongSupplier clock) {
-
         this.scanner = scanner;
         this.attributes = new AttributeQueue(folder.observation().bounds());
         this.replacements = new Replacements(folder.observation());
         this.folder = folder;
         this.memory = new ScanMemory(folder, order, scanner, largeReads);
-
         this.events = events;
         this.ignored = new IgnoredTrees(folder, events.refreshWatch());
         this.renames = new DirectoryRenames(folder, order, largeReads, clock);
@@ -551,7 +549,6 @@ public final class Scans {
         int compared = 0;
         int visits = 0;
         while (compared < AT_ONCE && visits < VISITS_AT_ONCE && walk.hasNext() && clock.getAsLong() - untilNanos < 0) {
-
             Walk.Visit visit = walk.next();
             visits++;
             if (visit.closing() == null) {

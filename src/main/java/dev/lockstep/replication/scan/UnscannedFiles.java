@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// Determines whether a change has to wait for files that were completed earlier but have not been scanned yet.
 /// An instance caches its answers, so the instance is valid only until the next path is scanned.
 public final class UnscannedFiles {
-
     private final ScanQueue queue;
     private final Walk walk;
     private final Progress progress;

@@ -52,7 +52,6 @@ public record ContentSearch(
 
     public ContentSearch(
             NodeId self, Supplier<List<NodeId>> others, PeerLink link, ContentStore store, Transfer transfer) {
-
         this(self, others, Set.of(), link, store, transfer, new Semaphore(RECEIVING_MAX));
     }
 

@@ -47,7 +47,6 @@ record Downloads(
         Executor workers,
         Map<Digest, CompletableFuture<Void>> underWay,
         Map<Digest, Receiving> receiving) {
-
     CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> holders) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<Void> before = underWay.putIfAbsent(content.digest(), done);

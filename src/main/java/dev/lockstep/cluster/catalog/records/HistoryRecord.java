@@ -29,7 +29,6 @@ public record HistoryRecord(
         Optional<State> state,
         Optional<RelativePath> path,
         Optional<Superseded> superseded) {
-
     /// The kind of change.
     public enum What {
         CREATED,

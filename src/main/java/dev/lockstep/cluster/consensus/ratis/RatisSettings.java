@@ -17,7 +17,6 @@ import org.apache.ratis.util.TimeDuration;
 
 /// Builds the Ratis configuration. The comments explain why the values differ from the defaults.
 final class RatisSettings {
-
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     /// The maximum number of append requests in flight to one follower. It limits how many unapplied entries a

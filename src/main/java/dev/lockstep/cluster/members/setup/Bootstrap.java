@@ -63,7 +63,6 @@ public final class Bootstrap {
     /// @param isJoinOnly whether this machine only joins an existing cluster and never founds one
     /// @param expected how many machines must answer before a cluster is founded; 0 if `--expect` was not given
     record Listed(String text, Supplier<List<Address>> addresses, boolean isJoinOnly, int expected) {
-
         /// Returns the `--with` list as it is reported to other machines. A join-only machine appends
         /// `--join-only`. Its list then differs from the list of every founder, so the machine is never used
         /// as a founder.

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Lists the files, directories and symlinks in a folder, without writing anything to disk.
 record FolderListing(FolderRoot folder) {
-
     @FunctionalInterface
     interface Taker {
         void take(RelativePath path, Wire.Content content) throws IOException, InterruptedException;

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /// Thrown if a node cannot write file data to its own disk. The message is shown in `lockstep status`, because an
 /// administrator has to fix the cause. Until then, neither retrying nor fetching from another peer helps.
 public sealed class WriteRefused extends CodedException permits InsufficientSpace {
-
     /// @param reason a phrase that completes the sentence "the node has ...", such as "no space left"
     public WriteRefused(ErrorCode code, String reason) {
         super(code, reason, reason);

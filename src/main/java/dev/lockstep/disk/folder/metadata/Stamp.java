@@ -36,7 +36,6 @@ public record Stamp(
         int group,
         @Nullable String lists,
         @Nullable SeenAttributes extended) {
-
     /// Whether both sets of stat data describe the same file. The creation time distinguishes two files that had
     /// the same inode number.
     public boolean isSameInode(Stamp other) {

@@ -123,7 +123,6 @@ public final class SyncCommand extends JsonCommand {
         if (isJson) {
             System.out.println(response.text());
         } else if (report.done()) {
-
             System.out.println("committed up to log index " + report.index() + where(isEverywhere, isUp, report));
         }
         for (String server : report.absent()) {

@@ -32,7 +32,6 @@ public record Candidate(
         @Nullable Path socket,
         boolean isNamed,
         @Nullable Path folder) {
-
     static Candidate named(Address address) {
         return new Candidate(address, null, null, true, null);
     }

@@ -13,7 +13,6 @@ import java.util.Locale;
 /// @param description the text for `--help`, for the manual and for the comment in a new configuration file
 public record Setting<T>(
         String key, TakesEffect takesEffect, String usual, String example, Parser<T> parser, String description) {
-
     /// Says when a change to the configuration file takes effect on a running node.
     public enum TakesEffect {
         ON_RESTART,

@@ -189,7 +189,6 @@ public final class BenchCommand implements Callable<Integer> {
             }
         }
         copies(cluster, alone, sources, List.of(name), "a file of " + largeMebibytes + " MiB");
-
         long middle = (long) largeMebibytes * BLOCK_BYTES / 2;
         byte changed = (byte) ~byteAt(cluster.folder(1).resolve(name), middle);
         long start = System.nanoTime();
@@ -216,7 +215,6 @@ public final class BenchCommand implements Callable<Integer> {
         }
         new ProcessBuilder("sync", "-f", alone.toString()).inheritIO().start().waitFor();
         String withoutNodes = seconds(start);
-
         start = System.nanoTime();
         copy(sources, names, cluster.folder(1));
         for (Path name : names) {

@@ -70,7 +70,6 @@ public final class ConflictsCommand extends JsonCommand {
             description = "Resolve all conflicts, or only the conflicts at or below PATH. The discarded versions"
                     + " remain in the history.")
     static final class Settle extends ApiCommand {
-
         private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
         /// The node batches requests that arrive together into one log entry.

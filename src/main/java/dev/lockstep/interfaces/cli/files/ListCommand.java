@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "ls", description = "List the committed contents of a directory.")
 public final class ListCommand extends PathCommand {
-
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
     private String path = "";
 

@@ -78,7 +78,6 @@ public final class RewindCommand extends PathCommand {
         ResolvedArguments.tell(client, resolved, request.to());
         ApiClient.Answer answer = request.plan();
         Responses.Preview plan = answer.as(Responses.Preview.class);
-
         boolean isToDo = !isDry && !RewindText.isEmpty(plan) && (isAgreed || !isJson);
         if (!isJson || !isToDo) {
             System.out.println(isJson ? answer.text() : new RewindText(path, node).of(plan));

@@ -89,7 +89,6 @@ final class Findings {
 
     /// Records a check that could not be made because this user lacks the permissions.
     void unseen(String fact) {
-
         lines.add(new Noted("unseen", null, fact, asRoot, folder));
     }
 

@@ -202,7 +202,6 @@ public final class HooksCommand implements Callable<Integer> {
     /// log index to start from. From then on, no change can be missed.
     private int run(Map<ApiClient.Connection, List<Assigned>> byNode)
             throws IOException, InvalidConfiguration, InterruptedException {
-
         List<Hook> hooks = byNode.values().stream()
                 .flatMap(List::stream)
                 .map(Assigned::hook)

@@ -21,7 +21,6 @@ public record Notification(
         List<Finding> begun,
         List<Finding> ended,
         List<Finding> findings) {
-
     /// If nothing has changed, the result is a test message.
     static Notification of(String folder, String node, List<Finding> before, List<Finding> now) {
         List<Finding> begun = LastingFindings.without(now, before);

@@ -54,7 +54,6 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
             if (lock == null) {
                 return Optional.empty();
             }
-
             boolean isReady = false;
             try {
                 isReady = !held.test(lock)

@@ -143,7 +143,6 @@ public record NodeRun(
                 LogFormat.tell("this node accepts only local connections. Nodes do not authenticate each other, and"
                         + " the API needs no credential");
             }
-
             companion.accompany(ApiClient.at(api.address()));
             new ServiceReport(node, board, started).untilInterrupted();
         } catch (StartRefused | IOException refused) {

@@ -42,7 +42,6 @@ public final class AgreedPaths {
     public AgreedPaths(FolderStores stores, FolderRules rules) {
         this.catalog = stores.catalog();
         this.stores = stores;
-
         this.ordered = new OrderedDirectories<>(new AgreedNames(catalog), () -> committed.orElseGet(rules::ordered));
     }
 

@@ -22,7 +22,6 @@ public record FolderStores(
         ContentStore contents,
         UndoneFiles undone,
         Durability durability) {
-
     /// Returns a copy with an empty catalog, for a witness (a node that votes but has no folder). The replica
     /// then writes no files to a folder. Its checkpoints save the file contents from the Raft log to the history
     /// instead.

@@ -82,7 +82,6 @@ public final class BacklogWindow implements TurnTaker {
     ///     until then, because the scan may find that the folder already has the files
     public BacklogWindow(FolderTrees trees, Steps steps, PlacementProblems problems, BooleanSupplier isFirstScanDone) {
         this.trees = trees;
-
         this.backlog = trees.backlog();
         this.incoming = trees.incoming();
         this.deferred = incoming.deferred();

@@ -67,7 +67,6 @@ public final class CommitIntake {
             StepRetries retries,
             Executor loop) {
         this.node = node;
-
         this.index = trees.index();
         this.observation = trees.observation();
         this.contents = contents;

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// Decides when to download the file content that a reconciliation step needs. The step is held back until the
 /// content has arrived. Only the control loop uses this class.
 public record NeededContents(FolderTrees trees, ContentStore contents, StepRetries retries, Fetches fetches) {
-
     /// Starts downloading a file in an ordered directory. Call this before any step of the reconciliation plan
     /// runs.
     ///

@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 /// Explains why a committed entry has not been written to the folder yet, and whether the delay is likely to end
 /// by itself. This class changes no state. Only the control loop uses it.
 public record PlacementProblems(FolderTrees trees, StepRetries retries, PlacingOrder order, LocalEdits edits) {
-
     public boolean isOpen(EntryId id, Optional<Problem> refusal) {
         return retries.isExplained(RetryKey.of(id), ErrorCode.FILE_OPEN)
                 || refusal.filter(problem -> problem.code() == ErrorCode.FILE_OPEN)

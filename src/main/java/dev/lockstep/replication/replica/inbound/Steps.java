@@ -507,7 +507,6 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         // While the download queue is full, steps are skipped although they are still needed. Keep their retry
         // state.
         backlog.requestPlanIf(!fetches.isFull() && retries.dropUntried());
-
         observation.dropCommittedSurvivors();
     }
 

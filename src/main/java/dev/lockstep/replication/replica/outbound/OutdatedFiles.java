@@ -67,7 +67,6 @@ final class OutdatedFiles {
     OutdatedFiles(NodeId node, FolderTrees trees, Map<Long, FolderAge.Older> disks) {
         HeapBounds bounds = trees.observation().bounds();
         this.catalog = trees.catalog();
-
         this.self = node;
         this.disks = Map.copyOf(disks);
         this.untilIndex = trees.backlog().handledIndex();

@@ -28,7 +28,6 @@ record PlannedChanges(
         Map<Inode, HoldReason> obstacles,
         Set<Inode> uncopied,
         DirectoriesAbove<Long> deletions) {
-
     /// Returns the changes, each marked with the reason why it cannot be proposed, if there is one.
     ///
     /// @param unplanned is called for each change that the reconciliation plan does not propose. It returns the

@@ -34,7 +34,6 @@ record ProposalRound(
         List<PendingChange<Inode>> pending,
         boolean isQuiet,
         OptionalLong retryAt) {
-
     static OrderPass<Inode> pass(List<PendingChange<Inode>> changes, long nowNanos) {
         return new OrderPass<>(changes, HoldReason::holdsOthers, nowNanos);
     }

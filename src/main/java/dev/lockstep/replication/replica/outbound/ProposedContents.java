@@ -32,7 +32,6 @@ public record ProposedContents(
         ContentCopies copies,
         SyncPoints syncPoints,
         BooleanSupplier isUndoing) {
-
     public static ContentCopies.Ended planningAgain(Scans scans, Backlog backlog) {
         return (agreed, path, failure) -> {
             if (failure != null) {

@@ -36,7 +36,6 @@ final class UndecidedChanges {
     UndecidedChanges(FolderTrees trees, Scans scans, StageTimes times, Outcomes records) {
         this.trees = trees;
         this.backlog = trees.backlog();
-
         this.scans = scans;
         this.times = times;
         this.records = records;

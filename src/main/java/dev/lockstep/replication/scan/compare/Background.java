@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 /// If the work throws an exception, the exception is rethrown in the control loop, which makes the node exit.
 /// Otherwise the paths that are waiting for the result would stay pending indefinitely.
 public record Background(Executor workers, Executor loop) {
-
     /// Runs `work` in a worker thread, and then passes its result to `then` in the control loop.
     ///
     /// @param work must handle its own I/O errors

@@ -99,7 +99,6 @@ public final class FolderScanner {
         this.droppedBits = new DroppedBits(folder);
         this.open = new OpenFiles(root);
         this.undecided = folder.undecided();
-
         this.probe = new PathProbe(folder, this);
     }
 

@@ -21,7 +21,6 @@ public record ObservedFolder(
         FolderRules rules,
         DeletionGuard guard,
         ProposedFiles undecided) {
-
     /// Returns null if the path does not exist or cannot be read. The scan of the path reports such an error.
     public @Nullable Stamp stat(RelativePath path) {
         return Io.orNull(() -> root.stat(path));
