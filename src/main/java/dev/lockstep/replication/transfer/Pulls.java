@@ -25,6 +25,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /// Fetches the bytes of a file from one peer. Thread-safe; the methods block.
 ///
@@ -47,15 +48,17 @@ final class Pulls {
     private final PeerLink link;
     private final NetworkLinks lines;
     private final ContentStreams streams;
+    private final LongSupplier clock;
     private final Semaphore ranges = new Semaphore(RANGES_MAX, true);
     private final Semaphore largeRanges = new Semaphore(LARGE_RANGES_MAX, true);
     private final Map<NodeId, FetchQueue> queues = new ConcurrentHashMap<>();
     private final AtomicLong receivedBytes = new AtomicLong();
 
-    Pulls(PeerLink link, NetworkLinks lines, ContentStreams streams) {
+    Pulls(PeerLink link, NetworkLinks lines, ContentStreams streams, LongSupplier clock) {
         this.link = link;
         this.lines = lines;
         this.streams = streams;
+        this.clock = clock;
     }
 
     /// Splits a download into chunks. A chunk is fetched unless its bytes are available locally.
@@ -161,9 +164,9 @@ final class Pulls {
         return asked.bytes();
     }
 
-    private static final class Reviews {
+    private final class Reviews {
         private final Hedge hedge;
-        private long lastNanos = System.nanoTime();
+        private long lastNanos = clock.getAsLong();
         private long seconds = 1;
         private boolean wasLate;
 
@@ -174,9 +177,9 @@ final class Pulls {
         private void review(boolean isLate) throws IOException {
             seconds = isLate && !wasLate ? 0 : seconds;
             wasLate = isLate;
-            if (System.nanoTime() - lastNanos >= TimeUnit.SECONDS.toNanos(seconds)) {
+            if (clock.getAsLong() - lastNanos >= TimeUnit.SECONDS.toNanos(seconds)) {
                 hedge.review(isLate);
-                lastNanos = System.nanoTime();
+                lastNanos = clock.getAsLong();
                 seconds = Math.clamp(2 * seconds, 1, SEARCH_EVERY_MAX);
             }
         }

@@ -128,7 +128,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
                 new BatchSender(peer -> openForBatches(opener, peer), store, BatchSender.SILENCE_MAX, threads);
         SourceChoice sources =
                 new SourceChoice(self, voters, reach.witness(), () -> readers.get(), link, lines, permits);
-        this.pulls = new Pulls(link, lines, streams);
+        this.pulls = new Pulls(link, lines, streams, threads.clock());
         this.downloads =
                 new Downloads(reach, store, sources, pulls, threads.workers(), underWay, new ConcurrentHashMap<>());
         QuorumWrites.Batches batches = streamLink.isPresent()
