@@ -45,13 +45,9 @@ final class ReportedFindings {
             reported.retainAll(Set.of(absence));
             reported.addAll(keys(sent));
         }
-        // Another server is ahead if it has already reported what this server is about to see.
-        boolean isAhead = recorded == checksum(keys(coming)) && !isIsolated(sent);
         List<Finding> before = new ArrayList<>(next.findings());
-        if (!isAhead) {
-            before.removeIf(one -> next.begun().contains(one) && !reported.contains(one.key()));
-            next.ended().stream().filter(one -> reported.contains(one.key())).forEach(before::add);
-        }
+        before.removeIf(one -> next.begun().contains(one) && !reported.contains(one.key()));
+        next.ended().stream().filter(one -> reported.contains(one.key())).forEach(before::add);
         Notification news = Notification.of(next.folder(), next.node(), before, next.findings());
         return new News(news, checksum(toggled(reported, toggled(keys(before), keys(next.findings())))));
     }

@@ -52,6 +52,12 @@ final class ReportedFindingsTest {
         assertThat(areConflictsKnown(List.of(CONFLICTS))).isFalse();
     }
 
+    /// The command has failed so far, and the finding may return before it counts as ended.
+    @Test
+    void findingThatIsBrieflyAbsentDuringARetryIsStillSent() {
+        assertThat(areConflictsKnown(List.of())).isFalse();
+    }
+
     @Test
     void returningServerDoesNotRepeatWhatWasSentWhileItWasDown() {
         assertThat(areConflictsKnown(List.of(CONFLICTS), CONFLICTS, ABSENT)).isTrue();
