@@ -49,6 +49,8 @@ final class SharedPort extends NioServerSocketChannel {
 
     /// An accepted connection. Only the thread of its event loop uses it.
     private static final class Connection extends NioSocketChannel {
+        private static final int END_OF_INPUT = -1;
+
         private final Consumer<SocketChannel> marked;
         /// Whether the connection is known to belong to gRPC, because it did not begin with [#MARK].
         private boolean isKnown;
@@ -68,6 +70,11 @@ final class SharedPort extends NioServerSocketChannel {
             if (size == 1 && target.getByte(target.writerIndex() - 1) == MARK) {
                 eventLoop().execute(this::release);
                 return 0;
+            }
+            // A stopping gRPC server fails to close a connection that it is still setting up. The peer would keep
+            // calling that server, and never reach the next one on this port.
+            if (!parent().isOpen()) {
+                return END_OF_INPUT;
             }
             isKnown = true;
             eventLoop().execute(() -> unsafe().flush());
