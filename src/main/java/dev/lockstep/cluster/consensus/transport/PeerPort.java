@@ -198,6 +198,10 @@ public final class PeerPort implements PeerCalls {
     public NettyServerBuilder serveOn(NettyServerBuilder builder) {
         return streams.shareOn(builder)
                 .callExecutor(new HandedOn())
+                // Firewalls drop idle connections, and heartbeats do not use the connection for log entries.
+                .keepAliveTime(30, TimeUnit.SECONDS)
+                // On a slow link, a ping may wait behind a large answer.
+                .keepAliveTimeout(10, TimeUnit.MINUTES)
                 .flowControlWindow(MESSAGE_BYTES_MAX)
                 .intercept(gate)
                 .addStreamTracerFactory(sent)

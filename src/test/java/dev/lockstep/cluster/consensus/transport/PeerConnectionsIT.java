@@ -2,10 +2,13 @@ package dev.lockstep.cluster.consensus.transport;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.lockstep.base.model.Member;
 import dev.lockstep.cluster.consensus.AddressBook;
 import dev.lockstep.cluster.consensus.ratis.RatisCluster;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
@@ -19,20 +22,52 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.apache.ratis.thirdparty.io.netty.util.internal.ThreadExecutorMap;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Tests the server socket that gRPC shares with the raw streams.
-final class SharedPortIT {
+/// Tests how the peer port keeps and closes connections. Ratis sends entries and heartbeats on separate connections, so
+/// it does not notice if only the one for the entries stops working.
+final class PeerConnectionsIT {
     /// The first bytes of an HTTP/2 client: the preface and an empty SETTINGS frame.
     private static final byte[] GREETING = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(US_ASCII);
+
+    private static final int PING = 6;
+
+    private Member self;
+    private InetSocketAddress address;
+
+    @BeforeEach
+    void chooseAddress() throws IOException {
+        self = RatisCluster.members(1, List.of()).getFirst();
+        address = new InetSocketAddress(self.address().host(), self.address().port());
+    }
+
+    /// A firewall silently drops a connection that carries nothing for some minutes.
+    @Test
+    void idleConnectionCarriesPings() throws Exception {
+        try (PeerPort port = new PeerPort(self, null, new AddressBook());
+                Socket leader = new Socket()) {
+            port.listen();
+            leader.connect(address);
+            leader.setSoTimeout(Math.toIntExact(TimeUnit.MINUTES.toMillis(2)));
+            leader.getOutputStream().write(GREETING);
+            DataInputStream frames = new DataInputStream(leader.getInputStream());
+
+            assertThatNoException().isThrownBy(() -> skipToFrame(PING, frames));
+        }
+    }
+
+    /// An HTTP/2 frame has three bytes for the length of its payload, one for its type, and five more in its header.
+    private static void skipToFrame(int type, DataInputStream frames) throws IOException {
+        for (int start = frames.readInt(); (start & 0xff) != type; start = frames.readInt()) {
+            frames.skipNBytes(5 + (start >>> 8));
+        }
+    }
 
     /// A starting node stops its first gRPC server, and Ratis takes over the port. If the leader stayed connected to
     /// the first server, all its log entries would be refused.
     @Test
     void connectionThatArrivesWhileTheServerStopsIsClosed() throws Exception {
-        Member self = RatisCluster.members(1, List.of()).getFirst();
-        InetSocketAddress address =
-                new InetSocketAddress(self.address().host(), self.address().port());
         PausedSetUp setUp = new PausedSetUp();
         try (PeerPort port = new PeerPort(self, null, new AddressBook());
                 Socket leader = new Socket()) {
