@@ -208,6 +208,21 @@ async function changing() {
         );
         await close(page);
     });
+
+    await test('a merge by hand keeps its text and its conflict while the list of conflicts changes', async () => {
+        const page = await open(`conflicts/${conflict.copy}`);
+        await page.getByRole('button', { name: 'Merge by hand' }).click();
+        const dialog = page.getByRole('dialog');
+        await dialog.getByRole('textbox').fill('typed by hand');
+        await page.route('**/v1/conflicts', route => route.fulfill({ json: { conflicts: [] } }));
+        node.send('commits', { index: 900_003, changes: [{ what: 'deleted', path: conflict.copy }] });
+        await page.getByText('No conflicts.').waitFor();
+        assert.equal(await dialog.getByRole('textbox').inputValue(), 'typed by hand');
+        await dialog.getByRole('button', { name: 'Save' }).click();
+        await said(page).getByText('The merged text was saved as price-list.csv.').waitFor();
+        orders('PUT /v1/files/team/price-list.csv over 184219.0', settle('file').replace('184219.0', '184300.0'));
+        await close(page);
+    });
 }
 
 async function returning() {

@@ -104,14 +104,13 @@ const SETTLED = {
 let isSettling = false;
 
 /**
- * Resolves the selected conflict. Further calls are ignored until the next conflict is shown.
+ * Resolves a conflict, by default the selected one. Further calls are ignored until the next conflict is shown.
  *
  * @param saved the new revision of the file if the merged text was saved to it
  */
-async function settle(keep, saved) {
+async function settle(keep, saved, conflict = chosen) {
     if (isSettling) return;
     isSettling = true;
-    const conflict = chosen;
     const { copy, copyRevision } = conflict;
     const fileRevision = saved ?? conflict.fileRevision;
     try {
@@ -126,10 +125,11 @@ async function settle(keep, saved) {
 
 /** Opens the merge dialog. Saving replaces the file, unless it has changed meanwhile, and deletes the copy. */
 function merge() {
-    const { file, fileRevision, fileNode, copyNode } = chosen;
-    const [mine, copy] = contents;
+    // The selection may change while the dialog is open.
+    const [conflict, why, [mine, copy]] = [chosen, merged.why, contents];
+    const { file, fileRevision, fileNode, copyNode } = conflict;
     // The node removes a byte order mark from the merged text.
-    const start = merged.why ? mine.text : (mine.text.startsWith('\ufeff') ? '\ufeff' : '') + merged.text;
+    const start = why ? mine.text : (mine.text.startsWith('\ufeff') ? '\ufeff' : '') + merged.text;
     const field = () => document.getElementById('merged');
     const save = () =>
         attempt(async () => {
@@ -141,7 +141,7 @@ function merge() {
             const text = mine.text.includes('\r\n') ? field().value.replaceAll('\n', '\r\n') : field().value;
             const revision = await folder.put(file, new Blob([text]), fileRevision);
             close();
-            await settle('file', revision);
+            await settle('file', revision, conflict);
         });
     const take = text => () => {
         field().value = text;
@@ -158,7 +158,7 @@ function merge() {
                 <p class="acts">
                     <span>Begin with the text of</span><button @click=${take(mine.text)}>${fileNode}</button
                     ><button @click=${take(copy.text)}>${copyNode}</button
-                    >${merged.why ? nothing : html`<button @click=${take(start)}>both</button>`}
+                    >${why ? nothing : html`<button @click=${take(start)}>both</button>`}
                 </p>
                 <textarea
                     id="merged"
