@@ -262,7 +262,11 @@ final class MembershipIT {
         one.start("node", "--listen", one.address() + ":8011");
         write(one, "moved", "one, too");
         Servers.awaitSame(SOON, one, two, three);
-        assertThat(two.done("members")).contains("10.0.0.33:8055", "10.0.0.11:8011");
+        // Each member probes the old address before it accepts the new one, so the file may arrive first.
+        Await.assertedByCommand(
+                "server2 knows the new addresses",
+                SOON,
+                () -> assertThat(two.done("members")).contains("10.0.0.33:8055", "10.0.0.11:8011"));
         // A server that joins now replays the Raft log, so it learns the old member addresses before the new
         // addresses.
         Server four = servers.add();

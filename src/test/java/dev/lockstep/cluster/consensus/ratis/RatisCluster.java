@@ -26,6 +26,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -145,10 +147,19 @@ public final class RatisCluster extends LogCluster {
         return RatisConsensus.start(config, port, state);
     }
 
+    /// Repeats a proposal until it succeeds. A failed attempt may be in the log, too.
     public void proposeUntilCommitted(Member member, Bytes command) {
-        await(
-                "a proposal is committed",
-                () -> !ended("the proposal", log(member).propose(command)).isCompletedExceptionally());
+        var _ = committedIndex(member, command);
+    }
+
+    private long committedIndex(Member member, Bytes command) {
+        AtomicLong index = new AtomicLong();
+        await("a proposal is committed", () -> {
+            CompletableFuture<Long> proposal = ended("the proposal", log(member).propose(command));
+            index.set(proposal.exceptionally(_ -> -1L).join());
+            return index.get() >= 0;
+        });
+        return index.get();
     }
 
     /// Sets the minimum election timeout for the nodes that are started after this call.
@@ -179,11 +190,13 @@ public final class RatisCluster extends LogCluster {
 
     /// Proposes a command, and returns when all founders have applied it.
     public void proposeToAll(String command) {
-        proposeUntilCommitted(founders.getFirst(), Bytes.utf8(command));
+        long index = committedIndex(founders.getFirst(), Bytes.utf8(command));
         await(
                 "all founders have applied " + command,
                 () -> founders.stream()
-                        .allMatch(member -> state(member).commands().contains(command)));
+                        .map(this::state)
+                        .allMatch(state -> state.appliedIndex() >= index
+                                && state.commands().contains(command)));
     }
 
     /// Reads a private field.
