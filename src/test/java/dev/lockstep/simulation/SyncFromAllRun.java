@@ -69,7 +69,7 @@ final class SyncFromAllRun {
                         .map(one -> commit.apply(Objects.requireNonNull(one.process()), top))
                         .toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> process.run(() -> {
-                    var _ = process.replica().skipped(top).thenAccept(skipped -> {
+                    var _ = process.replica().barrier(top, false).thenAccept(skipped -> {
                         if (skipped.count() == 0) {
                             process.run(this::place);
                         }

@@ -82,10 +82,10 @@ public record Barrier(
         long deadline = System.nanoTime() + timeout.toNanos();
         try {
             Futures.await(watcher.drain(), left(deadline));
-            await(replica.barrier(rescan || !watcher.state().isOk()), left(deadline));
+            ReplicaStatus status =
+                    await(replica.barrier(rescan || !watcher.state().isOk()), left(deadline));
             long logIndex = readIndex(deadline);
             List<String> unsettled = new ArrayList<>();
-            ReplicaStatus status = await(replica.status(), left(deadline));
             status.unreadable().forEach(problem -> unsettled.add(problem.path() + ": " + problem.reason()));
             if (status.deletionsHalted() != null) {
                 unsettled.add("deletions: " + status.deletionsHalted());
@@ -168,12 +168,14 @@ public record Barrier(
         @Override
         public List<String> awaitCommitted(RelativePath top, boolean rescan, long deadline)
                 throws InterruptedException {
-            boolean isPassed = awaitOrCancel(watcher.drain().copy(), deadline)
-                    && awaitOrCancel(
-                            replica.barrier(top, rescan || !watcher.state().isOk()), deadline);
-            List<String> lines =
-                    lines("committed", (isPassed ? replica.skipped(top) : replica.uncommitted(top)).join());
-            return isPassed || !lines.isEmpty() ? lines : List.of(self + " is still scanning its folder");
+            try {
+                Futures.await(watcher.drain(), left(deadline));
+                boolean isScanNeeded = rescan || !watcher.state().isOk();
+                return lines("committed", await(replica.barrier(top, isScanNeeded), left(deadline)));
+            } catch (IOException late) {
+                List<String> lines = lines("committed", replica.uncommitted(top).join());
+                return lines.isEmpty() ? List.of(self + " is still scanning its folder") : lines;
+            }
         }
 
         @Override

@@ -621,26 +621,29 @@ public final class FolderReplica implements AutoCloseable {
     /// call, and the changes that were made while the node was not running.
     ///
     /// @param rescan whether to scan the whole folder as well, to find changes that had no event
-    /// @return completes once these changes are committed
-    public CompletableFuture<Void> barrier(boolean rescan) {
-        return barrier(RelativePath.ROOT, rescan);
+    /// @return the status when the barrier passes. A later one may lack the halt that made the barrier skip changes
+    public CompletableFuture<ReplicaStatus> barrier(boolean rescan) {
+        Subtree all = new Subtree(RelativePath.ROOT);
+        return ask(passed -> first.afterBegin(() -> addBarrier(all, rescan, passed, this::readStatus)));
     }
 
     /// Waits until earlier local changes are committed, like [#barrier(boolean)]. Only changes to the path `top`,
     /// to its descendants and to its ancestors are considered.
-    public CompletableFuture<Void> barrier(RelativePath top, boolean rescan) {
-        return ask(passed -> first.afterBegin(() -> addBarrier(new Subtree(top), rescan, passed)));
+    ///
+    /// @return the skipped changes: unreadable directories, files that keep changing, and halted deletions
+    public CompletableFuture<AwaitedPaths> barrier(RelativePath top, boolean rescan) {
+        Subtree part = new Subtree(top);
+        return ask(passed -> first.afterBegin(() -> addBarrier(part, rescan, passed, () -> barriers.skipped(part))));
     }
 
-    private void addBarrier(Subtree subtree, boolean rescan, CompletableFuture<Void> passed) {
+    private <T> void addBarrier(Subtree subtree, boolean rescan, CompletableFuture<T> passed, Supplier<T> result) {
         scanning.hurry(subtree, rescan);
         placing.steps().forks().release(subtree);
         if (upkeep.recovery().isDone()) {
-            var _ = upkeep.doubtful().returnWritten().thenRun(() -> barriers.add(subtree, passed));
+            var _ = upkeep.doubtful().returnWritten().thenRun(() -> barriers.add(subtree, passed, result));
         } else {
-            // Recovery renames some edited files. Wait for the inotify events of those renames before adding the
-            // barrier.
-            upkeep.recovery().whenDone(() -> afterEvents(() -> addBarrier(subtree, rescan, passed)));
+            // Recovery renames some edited files. The barrier is added after the events of those renames.
+            upkeep.recovery().whenDone(() -> afterEvents(() -> addBarrier(subtree, rescan, passed, result)));
         }
     }
 
@@ -655,17 +658,10 @@ public final class FolderReplica implements AutoCloseable {
         }));
     }
 
-    /// Returns the paths with uncommitted changes that [#barrier(RelativePath, boolean)] would currently wait for
-    /// or skip.
+    /// Returns the uncommitted paths that [#barrier(RelativePath, boolean)] would currently wait for or skip.
     public CompletableFuture<AwaitedPaths> uncommitted(RelativePath top) {
         return ask(answer -> answer.complete(barriers.uncommitted(
                 new Subtree(top), proposing.proposals().copies().lackingFreeSpace(Integer.MAX_VALUE))));
-    }
-
-    /// Returns the changes that [#barrier(RelativePath, boolean)] would skip: unreadable directories, files that
-    /// keep changing, and halted deletions.
-    public CompletableFuture<AwaitedPaths> skipped(RelativePath top) {
-        return ask(answer -> answer.complete(barriers.skipped(new Subtree(top))));
     }
 
     /// Waits until every commit up to `logIndex` that affects the path `top` is written to the folder. Commits to
@@ -727,8 +723,7 @@ public final class FolderReplica implements AutoCloseable {
         ObservedFolder disk = trees.disk();
         Backlog backlog = trees.backlog();
         OpenProposals proposals = proposing.proposals();
-        // Refresh the reason why deletions are halted: the folder may have been unmounted or mounted since the
-        // scan.
+        // Refresh the reason why deletions are halted: the folder may have been unmounted or mounted since the scan.
         boolean _ = disk.guard().checkForDeletion();
         disk.root().disks().keepOnly(path -> disk.observation().recordedAt(path) != null);
         return new ReplicaStatus(

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,18 +51,19 @@ final class LocalBarriers implements TurnTaker {
     private static final class Waiting {
         private final Subtree subtree;
         private final long sequence;
-        private final CompletableFuture<Void> passed;
-        /// The files whose changes are not committed yet. Null until the changes that were reported before
-        /// this wait began have all been scanned.
+        private final CompletableFuture<?> passed;
+        private final BooleanSupplier pass;
+        /// The files with uncommitted changes. Null until all changes from before this wait have been scanned.
         private @Nullable Set<Inode> differing;
 
         /// The result of [#invalidations] when the files in `differing` were collected.
         private long invalidations;
 
-        private Waiting(Subtree subtree, long sequence, CompletableFuture<Void> passed) {
+        private <T> Waiting(Subtree subtree, long sequence, CompletableFuture<T> passed, Supplier<T> result) {
             this.subtree = subtree;
             this.sequence = sequence;
             this.passed = passed;
+            this.pass = () -> passed.complete(result.get());
         }
     }
 
@@ -68,8 +71,7 @@ final class LocalBarriers implements TurnTaker {
         private final Subtree subtree;
         private final long logIndex;
         private final CompletableFuture<Void> arrived;
-        /// The entries that still have to be written to the folder. Null until the control loop knows all
-        /// commits up to `logIndex`.
+        /// The entries that are not in the folder yet. Null until the loop knows all commits up to `logIndex`.
         private @Nullable Set<EntryId> left;
 
         private Arriving(Subtree subtree, long logIndex, CompletableFuture<Void> arrived) {
@@ -93,8 +95,8 @@ final class LocalBarriers implements TurnTaker {
         scanWaits.add(new ScanWait(subtree, scans.lastSequence(), scanned));
     }
 
-    void add(Subtree subtree, CompletableFuture<Void> passed) {
-        waiting.add(new Waiting(subtree, scans.lastSequence(), passed));
+    <T> void add(Subtree subtree, CompletableFuture<T> passed, Supplier<T> result) {
+        waiting.add(new Waiting(subtree, scans.lastSequence(), passed, result));
     }
 
     void addArrival(Subtree subtree, long logIndex, CompletableFuture<Void> arrived) {
@@ -150,14 +152,14 @@ final class LocalBarriers implements TurnTaker {
                 barrier.differing.removeIf(
                         file -> needsNoWait(file) || scans.changing().isPassable(file, barrier.sequence));
             }
-            return barrier.differing != null && barrier.differing.isEmpty() && barrier.passed.complete(null);
+            return barrier.differing != null && barrier.differing.isEmpty() && barrier.pass.getAsBoolean();
         });
     }
 
-    /// Counts the events after which a barrier has to collect its files again. A replaced directory can reveal missing
-    /// files, and a change that was returned to the scan queue looks as if it were committed.
+    /// Changes whenever a barrier has to collect its files again. A replaced directory can reveal missing files, a
+    /// change that was returned to the scan queue looks committed, and the end of a halt releases skipped changes.
     private long invalidations() {
-        return steps.replacedDirectories() + scans.memory().putBackCount();
+        return 2 * (steps.replacedDirectories() + scans.memory().putBackCount()) + (guard.haltReason() == null ? 0 : 1);
     }
 
     private boolean hasArrived(Arriving one, long handledIndex) {

@@ -46,7 +46,7 @@ final class BarrierTest {
         CompletableFuture<Void> held = solo.holdProposals();
         int before = solo.proposals();
         Files.writeString(solo.folder.resolve("f"), "saved before the barrier");
-        CompletableFuture<Void> barrier = solo.replica().barrier(true);
+        CompletableFuture<?> barrier = solo.replica().barrier(true);
         solo.until(() -> solo.proposals() > before);
         solo.pass(Duration.ofSeconds(1));
         assertThat(barrier).as("the barrier before the commit").isNotDone();

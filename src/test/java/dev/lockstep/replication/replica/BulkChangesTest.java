@@ -246,7 +246,7 @@ final class BulkChangesTest {
         Shape.FLAT.write(site, FILES, "new");
         Shape.FLAT.write(solo.folder.resolve("other"), 100, "later");
         solo.launch();
-        CompletableFuture<Void> synced = solo.replica().barrier(RelativePath.of("site/f100"), false);
+        CompletableFuture<?> synced = solo.replica().barrier(RelativePath.of("site/f100"), false);
         solo.pass(Duration.ofSeconds(30));
         assertThat(synced).isNotDone();
         assertThat(solo.status().deletionsHalted()).isNotNull();

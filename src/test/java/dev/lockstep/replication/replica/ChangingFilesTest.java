@@ -164,10 +164,9 @@ final class ChangingFilesTest {
         writeDuringReads();
         RelativePath directory = IMAGE.parent();
 
-        solo.answer(solo.replica().barrier(directory, false));
-
-        assertThat(solo.answer(solo.replica().skipped(directory)).some()).containsExactly(LISTED);
-        assertThat(solo.answer(solo.replica().skipped(RelativePath.of("site"))).some())
+        assertThat(solo.answer(solo.replica().barrier(directory, false)).some()).containsExactly(LISTED);
+        assertThat(solo.answer(solo.replica().barrier(RelativePath.of("site"), false))
+                        .some())
                 .isEmpty();
     }
 

@@ -106,6 +106,25 @@ class DeletionProofTest {
         awaitEntries(51);
     }
 
+    @Test
+    void syncCommandWaitsForDeletionsThatAreResumedWhileItWaits() throws Exception {
+        makeFiles("d", 200);
+        solo.start();
+        removeFiles("d", 150);
+        awaitHalt(RESUME);
+        CompletableFuture<Void> held = solo.holdProposals();
+        int before = solo.proposals();
+        Files.writeString(solo.folder.resolve("saved"), "before the sync");
+        CompletableFuture<Long> entriesAfterSync = solo.replica().barrier(true).thenApply(_ -> entries());
+        solo.until(() -> solo.proposals() > before);
+        solo.pass(Duration.ofSeconds(1));
+
+        solo.replica().repairs().resumeDeletions();
+        held.complete(null);
+
+        assertThat(solo.answer(entriesAfterSync)).isEqualTo(52);
+    }
+
     /// The scan does not visit the files in a missing directory one by one. They still have to be included in the
     /// number of missing files.
     @Test

@@ -114,7 +114,7 @@ final class NewFilesTest {
     void syncCommandWithFullScanDoesNotWaitForOpenFiles() throws Exception {
         create();
         append("one ");
-        CompletableFuture<Void> passed = solo.replica().barrier(true);
+        CompletableFuture<?> passed = solo.replica().barrier(true);
         append("two ");
         pass(DirtyPaths.UNFINISHED_NANOS / 2);
         assertThat(passed).isCompleted();

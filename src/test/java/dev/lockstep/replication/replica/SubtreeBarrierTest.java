@@ -49,7 +49,7 @@ final class SubtreeBarrierTest {
     void syncCommandIgnoresUncommittedChangesOutsideTheGivenDirectory() throws Exception {
         CompletableFuture<Void> held = solo.holdProposals();
         save("other/out");
-        CompletableFuture<Void> other = solo.replica().barrier(RelativePath.of("other"), false);
+        CompletableFuture<?> other = solo.replica().barrier(RelativePath.of("other"), false);
         solo.answer(solo.replica().barrier(WORK, false));
         solo.pass(Duration.ofSeconds(1));
 
@@ -69,7 +69,7 @@ final class SubtreeBarrierTest {
         CompletableFuture<Void> held = solo.holdProposals();
         Files.move(solo.folder.resolve(paths[0]), solo.folder.resolve(paths[1]));
         solo.replica().hint(new Hint.Moved(RelativePath.of(paths[0]), RelativePath.of(paths[1])));
-        CompletableFuture<Void> barrier = solo.replica().barrier(WORK, false);
+        CompletableFuture<?> barrier = solo.replica().barrier(WORK, false);
         solo.pass(Duration.ofSeconds(5));
         assertThat(barrier).isNotDone();
 
@@ -148,7 +148,7 @@ final class SubtreeBarrierTest {
         Files.createDirectory(solo.folder.resolve("jobs"));
         CompletableFuture<Void> held = solo.holdProposals();
         solo.launch();
-        CompletableFuture<Void> barrier = solo.replica().barrier(RelativePath.of(path), true);
+        CompletableFuture<?> barrier = solo.replica().barrier(RelativePath.of(path), true);
         solo.pass(Duration.ofSeconds(5));
         assertThat(barrier).isNotDone();
 
@@ -179,7 +179,7 @@ final class SubtreeBarrierTest {
         solo.peerMoves("other", "jobs/work/other");
         CompletableFuture<Void> held = solo.holdProposals();
         save("other/out");
-        CompletableFuture<Void> barrier = solo.replica().barrier(WORK, false);
+        CompletableFuture<?> barrier = solo.replica().barrier(WORK, false);
         solo.pass(Duration.ofSeconds(1));
         assertThat(barrier).isNotDone();
 

@@ -30,7 +30,7 @@ public final class OlderDisks implements TurnTaker {
     private final OpenProposals proposals;
     private final LocalChangePolicy localChanges;
     private final FirstTurn first;
-    private final Supplier<CompletableFuture<Void>> barrier;
+    private final Supplier<CompletableFuture<?>> barrier;
     /// The device numbers of the outdated disks, such as restored backups, for which a scan has been started.
     private Set<Long> known = Set.of();
     private boolean isRestoreOrdered;
@@ -48,7 +48,7 @@ public final class OlderDisks implements TurnTaker {
             OpenProposals proposals,
             LocalChangePolicy localChanges,
             FirstTurn first,
-            Supplier<CompletableFuture<Void>> barrier) {
+            Supplier<CompletableFuture<?>> barrier) {
         this.trees = trees;
         this.age = age;
         this.scans = scans;

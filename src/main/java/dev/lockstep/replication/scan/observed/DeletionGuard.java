@@ -80,6 +80,7 @@ public final class DeletionGuard {
         root.disks().accept(RelativePath.ROOT);
         isMassDeletionAllowed = true;
         massDeletion = null;
+        check();
     }
 
     /// Halts all changes, because the folder or a disk mounted inside the folder was restored to an older state.

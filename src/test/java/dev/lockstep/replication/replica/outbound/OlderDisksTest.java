@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.replica.SoloFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -116,6 +117,24 @@ final class OlderDisksTest {
         Files.delete(solo.folder.resolve("created"));
         solo.awaitSettled();
         assertThat(solo.files()).doesNotContainKey("created");
+    }
+
+    /// A barrier skips the edit because of the halt, so `sync` must report the halt even if it ends a moment later.
+    @Test
+    void syncCommandReportsAHaltThatEndsJustAfterItsBarrierHasPassed() throws Exception {
+        restoreWhileStopped();
+        solo.launch();
+        assertHalts();
+        Files.writeString(solo.folder.resolve("kept"), "edited during the halt");
+        var whole = solo.replica().barrier(true);
+        var part = solo.replica().barrier(RelativePath.of("kept"), true);
+        solo.until(() -> whole.isDone() && part.isDone());
+
+        solo.replica().repairs().restoreMissing();
+        solo.awaitSettled();
+
+        assertThat(whole.join().deletionsHalted()).contains("resume --restore");
+        assertThat(part.join().count()).isOne();
     }
 
     @Test
