@@ -148,9 +148,9 @@ final class PodMounts {
     Optional<String> staleMount(Path folder) throws IOException {
         for (Mounts.Held held : uses.held()) {
             Path target = Path.of(held.id());
-            if (!isSameDirectory(target, folder.resolve(held.name().path()))
-                    && !changing.contains(target)
-                    && kernel.at(target).isPresent()) {
+            Path own = folder.resolve(held.name().path());
+            // The comparison is repeated, because the volume may have been mounted just after the first one.
+            if (!isSameDirectory(target, own) && kernel.at(target).isPresent() && !isSameDirectory(target, own)) {
                 return Optional.of(held.user() + " has mounted a directory that is no longer the volume " + held.name()
                         + ". Copy its new files to a safe place, and then delete that pod");
             }

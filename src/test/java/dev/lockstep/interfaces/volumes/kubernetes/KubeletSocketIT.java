@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -425,6 +426,29 @@ final class KubeletSocketIT {
 
         assertThat(unpublish(UPLOADS.text(), target("a"))).isEqualTo(Code.OK);
         await("the machine joins").atMost(SOON).until(() -> Files.exists(home.resolve("handed/with")));
+    }
+
+    @Test
+    void staleMountIsReportedWhileTheCleanupExaminesIt() throws Exception {
+        assertThat(publish("a")).isEqualTo(Code.OK);
+        PodMounts mounts = new PodMounts(
+                volumes,
+                new Mounts(volumes, home.resolve("run/uses")),
+                new BindMounts(home.resolve("run/scratch")),
+                SOON);
+        FutureTask<Boolean> cleanup = new FutureTask<>(() -> {
+            for (int round = 0; round < 1000; round++) {
+                mounts.releaseUnmounted();
+            }
+            return true;
+        });
+        Thread.ofPlatform().start(cleanup);
+
+        do {
+            assertThat(mounts.staleMount(home.resolve("another disk"))).isPresent();
+        } while (!cleanup.isDone());
+
+        assertThat(cleanup.get()).isTrue();
     }
 
     @Test
