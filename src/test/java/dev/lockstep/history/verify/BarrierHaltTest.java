@@ -16,10 +16,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ final class BarrierHaltTest {
     private static final int FILES = 200;
     private static final int DELETED = 150;
 
-    private final CompletableFuture<Boolean> leaderAsked = new CompletableFuture<>();
+    private final Set<String> called = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Long> readIndex = new CompletableFuture<>();
 
     @TempDir
@@ -63,7 +64,7 @@ final class BarrierHaltTest {
     @Test
     void syncCommandFailsIfDeletionsAreResumedAfterItHasSkippedThem() throws Exception {
         Future<SyncReport> sync = startSync();
-        solo.untilOtherThread(leaderAsked::isDone);
+        solo.untilOtherThread(() -> called.contains("readIndex"));
 
         var _ = solo.holdProposals();
         solo.replica().repairs().resumeDeletions();
@@ -86,13 +87,10 @@ final class BarrierHaltTest {
     }
 
     private Future<SyncReport> startSync() {
-        Consensus consensus = fake(Consensus.class, Map.of("readIndex", () -> {
-            leaderAsked.complete(true);
-            return readIndex;
-        }));
+        Consensus consensus = fake(Consensus.class, Map.of("readIndex", readIndex));
         FolderWatch watch = fake(
                 FolderWatch.class,
-                Map.of("drain", () -> CompletableFuture.completedFuture(null), "state", () -> new WatchState(1, null)));
+                Map.of("drain", CompletableFuture.completedFuture(null), "state", new WatchState(1, null)));
         PeerQuestions alone =
                 new PeerQuestions(SELF, fake(PeerCalls.class, Map.of()), () -> List.of(SELF), () -> List.of(SELF));
         Barrier barrier = new Barrier(SELF.node(), consensus, solo.replica(), watch, alone, _ -> false);
@@ -113,11 +111,10 @@ final class BarrierHaltTest {
     }
 
     /// Implements the methods that are named in `answers`. Any other call fails the test.
-    private static <T> T fake(Class<T> type, Map<String, Supplier<Object>> answers) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(),
-                new Class<?>[] {type},
-                (_, method, _) -> Objects.requireNonNull(answers.get(method.getName()), method::getName)
-                        .get()));
+    private <T> T fake(Class<T> type, Map<String, Object> answers) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, _) -> {
+            called.add(method.getName());
+            return Objects.requireNonNull(answers.get(method.getName()), method::getName);
+        }));
     }
 }
