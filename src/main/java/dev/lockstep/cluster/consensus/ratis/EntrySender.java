@@ -165,14 +165,14 @@ final class EntrySender extends GrpcLogAppender {
                                 request.getServerRequest().getCallId());
     }
 
-    /// Resends the last entry if its acknowledgement was lost with a broken connection. Ratis 3.3.0 would wait
-    /// until the follower acknowledges a later entry, because the answer to a heartbeat acknowledges no entries.
-    /// A new leader would then wait indefinitely, because it accepts no later entry until its first entry is
-    /// committed.
+    /// Resends the last entry if its acknowledgement was lost with a broken connection. The answer to a heartbeat
+    /// acknowledges no entries, so Ratis 3.3.0 would wait for a later entry. Until then, the follower could not be
+    /// made the leader. A new leader would wait forever, as it accepts no entry until its first one is committed.
     private void repeatIfUnconfirmed() {
         long last = getFollower().getNextIndex() - 1;
         if (last > getFollower().getMatchIndex()
-                && last > getRaftLog().getLastCommittedIndex()
+                && (last > getRaftLog().getLastCommittedIndex()
+                        || last == getFollower().getCommitIndex())
                 && !hasAppendEntries()
                 && !hasPendingDataRequests()
                 && System.nanoTime() - entriesSentNanos > UNCONFIRMED_NANOS) {

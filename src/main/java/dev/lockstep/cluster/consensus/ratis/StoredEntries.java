@@ -188,12 +188,12 @@ final class StoredEntries extends ForwardingRaftServer {
         LearnersTimer.end(division);
         TermIndex last = TermIndex.valueOf(request.getEntriesList().getLast());
         boolean isBeforeMembers = division.getRaftConf().getLogEntryIndex() > last.getIndex();
-        if (isBeforeMembers && last.equals(division.getRaftLog().getTermIndex(last.getIndex()))) {
+        RaftLog log = division.getRaftLog();
+        boolean endsAtCommit = log.getLastCommittedIndex() == last.getIndex();
+        if ((isBeforeMembers || endsAtCommit) && last.equals(log.getTermIndex(last.getIndex()))) {
             return confirmAgain(request, last);
         }
-        return replacesEntries(request, division.getRaftLog())
-                ? truncateAndAppend(request, division)
-                : append(request, division);
+        return replacesEntries(request, log) ? truncateAndAppend(request, division) : append(request, division);
     }
 
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request, Division division)
@@ -239,9 +239,9 @@ final class StoredEntries extends ForwardingRaftServer {
                 .anyMatch(entry -> !log.contains(TermIndex.valueOf(entry)));
     }
 
-    /// Answers an append request whose entries are all in the log already. The request is passed to Ratis as a
-    /// heartbeat, without the entries. If Ratis 3.3.0 received the entries again, it would forget every
-    /// membership change that follows the first of them, although those changes remain in the log.
+    /// Answers an append request whose entries are all in the log already, by passing it to Ratis as a heartbeat.
+    /// Ratis 3.3.0 would reject committed entries instead of acknowledging them. For other entries, it would forget
+    /// every membership change that follows the first of them, although those changes remain in the log.
     private CompletableFuture<AppendEntriesReplyProto> confirmAgain(AppendEntriesRequestProto request, TermIndex last)
             throws IOException {
         AppendEntriesRequestProto heartbeat = request.toBuilder()

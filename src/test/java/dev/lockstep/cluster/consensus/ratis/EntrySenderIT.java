@@ -136,6 +136,36 @@ final class EntrySenderIT {
         }
     }
 
+    /// The other follower's acknowledgement commits the entry, and no later entry is written.
+    @Test
+    void followerCanBecomeTheLeaderAlthoughItsLastAcknowledgementWasLost() throws IOException {
+        try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
+            List<Cable> cables = cluster.routeThroughCables();
+            cluster.setElectionTimeout(Duration.ofSeconds(6));
+            cluster.startUntilOneLeads();
+            cluster.proposeToAll("first");
+            Member leader = cluster.leader();
+            Member follower = cluster.founders().stream()
+                    .filter(member -> !member.equals(leader))
+                    .findFirst()
+                    .orElseThrow();
+            Cable cable = cables.get(cluster.founders().indexOf(follower));
+            RaftLog log = ((RatisConsensus) cluster.log(follower)).division.getRaftLog();
+
+            cable.loseAnswers();
+            long last = cluster.ended("the proposal", cluster.log(leader).propose(Bytes.utf8("unconfirmed")))
+                    .join();
+            cluster.await("the follower has the entry", () -> log.getFlushIndex() >= last);
+            cable.reset();
+
+            cluster.await(
+                    "the leader knows that both followers have the entry",
+                    () -> cluster.log(leader).status().peers().stream().allMatch(peer -> peer.matchIndex() >= last));
+            assertThat(cluster.ended("the transfer", cluster.log(leader).transferLeadership(follower)))
+                    .isCompleted();
+        }
+    }
+
     /// The last leader needs the first one for its majority.
     @Test
     void leaderNeedsFewMessagesToReplaceManyUncommittedEntries() throws IOException {
