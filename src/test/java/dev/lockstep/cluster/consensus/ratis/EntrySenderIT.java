@@ -112,10 +112,7 @@ final class EntrySenderIT {
     @Test
     void raftLogEntryIsCommittedAlthoughItsOnlyAcknowledgementWasLost() throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
-            List<Cable> cables = cluster.routeThroughCables();
-            cluster.setElectionTimeout(Duration.ofSeconds(6));
-            cluster.startUntilOneLeads();
-            cluster.proposeToAll("first");
+            List<Cable> cables = startWithCables(cluster);
             Member leader = cluster.leader();
             List<Member> followers = cluster.founders().stream()
                     .filter(member -> !member.equals(leader))
@@ -140,10 +137,7 @@ final class EntrySenderIT {
     @Test
     void followerCanBecomeTheLeaderAlthoughItsLastAcknowledgementWasLost() throws IOException {
         try (RatisCluster cluster = new RatisCluster(directory, 1000)) {
-            List<Cable> cables = cluster.routeThroughCables();
-            cluster.setElectionTimeout(Duration.ofSeconds(6));
-            cluster.startUntilOneLeads();
-            cluster.proposeToAll("first");
+            List<Cable> cables = startWithCables(cluster);
             Member leader = cluster.leader();
             Member follower = cluster.founders().stream()
                     .filter(member -> !member.equals(leader))
@@ -164,6 +158,14 @@ final class EntrySenderIT {
             assertThat(cluster.ended("the transfer", cluster.log(leader).transferLeadership(follower)))
                     .isCompleted();
         }
+    }
+
+    private static List<Cable> startWithCables(RatisCluster cluster) throws IOException {
+        List<Cable> cables = cluster.routeThroughCables();
+        cluster.setElectionTimeout(Duration.ofSeconds(6));
+        cluster.startUntilOneLeads();
+        cluster.proposeToAll("first");
+        return cables;
     }
 
     /// The last leader needs the first one for its majority.
