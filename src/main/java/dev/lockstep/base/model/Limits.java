@@ -35,7 +35,8 @@ public final class Limits {
     /// The maximum size of a Raft log entry, including the command, term, index and proposer. The limit must also
     /// be large enough for the entries that earlier releases have written.
     public static final int LOG_ENTRY_BYTES_MAX = (1 << 20) + 1024;
-    /// The size of the log's write buffer. Each entry in the buffer also needs space for its length and a checksum.
+    /// The size of the log's write buffer. Each entry in the buffer also needs space for its length and a
+    /// checksum.
     public static final int LOG_BUFFER_BYTES_MAX = 2 << 20;
     /// The maximum total size of the log entries that are waiting to be written to disk or confirmed by a
     /// majority.

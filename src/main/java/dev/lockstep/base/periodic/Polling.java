@@ -70,7 +70,8 @@ public record Polling(Duration pauseMin, Duration pauseMax, Duration timeout) {
         }
     }
 
-    /// Returns the time remaining until a deadline given in [System#nanoTime], or zero if the deadline has passed.
+    /// Returns the time remaining until a deadline given in [System#nanoTime], or zero if the deadline has
+    /// passed.
     public static Duration left(long deadline) {
         return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
     }

@@ -64,7 +64,8 @@ final class ThinnedHistory {
         change().setOldestMoment(Math.max(stored.getOldestMoment(), logIndex));
     }
 
-    /// See [Catalog.View#forgottenDeletionMillis].
+    /// Returns the time of the most recent file deletion whose record was evicted from the history. See
+    /// [Catalog.View#forgottenDeletionMillis].
     long forgottenMillis() {
         return stored.getForgottenMillis();
     }

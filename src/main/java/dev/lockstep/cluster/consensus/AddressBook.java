@@ -15,7 +15,8 @@ public final class AddressBook {
     private final Map<StoreId, Line> lines = new ConcurrentHashMap<>();
     private final Collection<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-    /// @param since the version of the address, which the member increases whenever its address changes
+    /// @param since the version number of the address. The member increases this number whenever its address
+    ///     changes
     public record Line(Address address, long since) {}
 
     public Optional<Address> address(StoreId member) {

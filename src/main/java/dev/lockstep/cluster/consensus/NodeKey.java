@@ -17,7 +17,8 @@ public record NodeKey(PrivateKey key, X509Certificate certificate) {
         return storeOf(certificate.getPublicKey());
     }
 
-    /// Derives the id of a node's state directory, which is the first 128 bits of its public key's SHA-256 digest.
+    /// Derives the id of a node's state directory from the node's public key. The id is the first 128 bits of the
+    /// key's SHA-256 digest.
     public static StoreId storeOf(PublicKey key) {
         byte[] digest = Digest.digester().digest(key.getEncoded());
         return new StoreId(HexFormat.of().formatHex(digest, 0, STORE_BYTES));

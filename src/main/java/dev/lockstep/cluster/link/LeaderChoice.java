@@ -18,13 +18,17 @@ import java.util.stream.Stream;
 /// ms` is less than the leader's reach. A server that is preferred in three consecutive rounds gets the
 /// leadership. The leadership is never transferred to a witness or a reader.
 public final class LeaderChoice {
-    /// A server must be the best choice in this many consecutive rounds. A transfer briefly delays all commits,
-    /// so a single unusual measurement must not cause one.
+    /// The number of consecutive rounds in which a server must be the best choice before it gets the leadership.
+    /// A leadership transfer briefly delays all commits, so a single unusual measurement must not cause a
+    /// transfer.
     static final int ROUNDS = 3;
 
     private Optional<NodeId> favourite = Optional.empty();
     private int rounds;
 
+    /// Returns this node's *reach*, which is the time that the node needs to get answers from a majority of the
+    /// voters.
+    ///
     /// @param voters the total number of voters
     /// @param roundTrips the round-trip times to the other voters that respond
     /// @return empty if the responding voters and this node do not form a majority

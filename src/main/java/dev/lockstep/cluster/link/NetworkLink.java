@@ -19,7 +19,8 @@ public final class NetworkLink {
     /// The number of recent round-trip measurements that are kept. Only the shortest time is used, because the
     /// longer times include queueing delay.
     private static final int ROUND_TRIPS_KEPT = 10;
-    /// A call may need three round trips to open a TLS connection, and one for the call itself.
+    /// The number of round trips that a call may need: three to open a new TLS connection, and one for the call
+    /// itself.
     private static final int ROUND_TRIPS_OF_A_CALL = 4;
     private static final long SLOW_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -113,7 +114,8 @@ public final class NetworkLink {
         peersRate = OptionalLong.of(bytesPerSecond);
     }
 
-    /// Returns whether the peer answered the last compressed call, which older versions do not support.
+    /// Returns whether the peer answered the last compressed call. Older versions do not support compressed
+    /// calls.
     public boolean takesCompressed() {
         return takesCompressed;
     }

@@ -3,7 +3,8 @@ package dev.lockstep.cluster.link;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/// A token bucket without a burst allowance, which limits the rate of file contents in one direction. Thread-safe.
+/// A token bucket without a burst allowance, which limits the rate of file contents in one direction.
+/// Thread-safe.
 public final class RateLimit {
     private final LongSupplier clock;
     private long bytesPerSecond;

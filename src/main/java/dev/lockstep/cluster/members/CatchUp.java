@@ -30,16 +30,21 @@ public final class CatchUp {
         this.whenDone = whenDone;
     }
 
-    /// The result remains true if the node lags again later.
+    /// Returns whether the node has caught up since it started. The result remains true if the node lags again
+    /// later.
     public boolean isDone() {
         return isDone;
     }
 
-    /// Returns the commit index that the leader reported after the start, or empty until [#isDone()].
+    /// Returns the commit index that the leader reported after this node started, or empty until [#isDone()] is
+    /// true.
     public OptionalLong logIndex() {
         return isDone ? OptionalLong.of(logIndex) : OptionalLong.empty();
     }
 
+    /// Runs one round of the catch-up check. The first rounds ask the leader for the commit index. Once the
+    /// leader has answered, each round checks whether this node has reached that index.
+    ///
     /// @return the pause before the next round, or empty once the node has caught up
     public Optional<Duration> round() throws InterruptedException {
         if (logIndex < 0) {

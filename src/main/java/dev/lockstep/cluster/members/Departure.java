@@ -69,13 +69,15 @@ public record Departure(
         return new Departure(members, leaving, logIndex, answering, holdings);
     }
 
-    /// Returns whether the removal should wait, because the remaining servers are still counting or copying.
+    /// Returns whether the remaining servers are still counting copies of file contents, or are still making
+    /// missing copies. If so, the removal should wait.
     public boolean isPreparing() {
         return majority().isEmpty()
                 && (!isCounted() || holdings.values().stream().anyMatch(one -> one.few() > 0));
     }
 
-    /// Returns whether all servers have finished counting, so that [#losses] covers all files.
+    /// Returns whether all servers have finished counting the copies of file contents, so that [#losses] covers
+    /// all files.
     public boolean isCounted() {
         return uncounted().isEmpty();
     }

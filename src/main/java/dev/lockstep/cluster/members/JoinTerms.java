@@ -50,7 +50,8 @@ public record JoinTerms(Duty duty, Precedence precedence) {
     /// Writes these terms durably to the node's state directory.
     public void write(NodeHome home) throws IOException {
         if (isWitness()) {
-            // The API lets every user with access to the folder read the cluster's files.
+            // The witness's folder is made private, because the API lets every user with access to the folder
+            // read the cluster's files.
             Files.setPosixFilePermissions(home.folder(), PosixFilePermissions.fromString("rwx------"));
         }
         write(home.state());

@@ -47,7 +47,8 @@ public final class KeyRenewal {
     private final DurableFiles files = new DurableFiles();
     private final Semaphore ordering = new Semaphore(1);
     private final Semaphore ordered;
-    /// The last logged reason for a delay. Only the thread that calls [#round] uses this field.
+    /// The most recently logged reason why the key rotation is delayed. Only the thread that calls [#round] uses
+    /// this field.
     private String lastObstacle = "";
 
     KeyRenewal(Member self, Members members, Path state) throws IOException {

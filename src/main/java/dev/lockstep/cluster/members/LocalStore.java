@@ -149,7 +149,8 @@ public final class LocalStore {
         return record;
     }
 
-    /// Durably stores a founding record, which replaces that of any earlier, unsuccessful attempt.
+    /// Accepts a proposal to found a cluster, and stores the founding record durably. The new record replaces the
+    /// record of any earlier, unsuccessful attempt.
     ///
     /// @throws IOException if this node refuses the record; the message gives the reason
     public synchronized void take(FoundingRecord offered, Peers given) throws IOException {

@@ -37,7 +37,8 @@ public record PeerHello(
     public enum Membership {
         /// The node has neither an identity file nor a folder marker, so it can found a cluster.
         BLANK,
-        /// The node's folder has the marker of a cluster, of which its state directory has no record.
+        /// The node's folder has the marker of a cluster, but its state directory has no record of that
+        /// cluster.
         MARKED,
         /// The node is a member, but has not started its Raft log yet.
         STARTING,
@@ -61,7 +62,8 @@ public record PeerHello(
         return members.stream().filter(member -> member.store().equals(asked)).findFirst();
     }
 
-    /// The text has a header line, one line for the cluster and one line for each member.
+    /// Encodes this answer as text: a header line, followed by one line for the cluster and one line for each
+    /// member.
     String encode() {
         String words = store + " " + membership + " " + peers + (mayJoin() ? " " + MAY_JOIN + lostStores : "")
                 + (isReplaced ? " " + REPLACED : "") + "\n";

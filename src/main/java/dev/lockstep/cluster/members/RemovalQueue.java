@@ -18,7 +18,8 @@ import java.util.function.Predicate;
 /// @param answers checks whether a member responds
 /// @param unchanged for how long the caller has seen no progress of the removal `current`
 record RemovalQueue(VoterRemoval current, MemberList members, Predicate<NodeId> answers, Duration unchanged) {
-    /// A removal without progress for this long counts as interrupted, because no step takes this long.
+    /// A member removal that makes no progress for this long is treated as interrupted. No step of a removal
+    /// takes this long.
     static final Duration STEP_MAX = Duration.ofSeconds(30);
     /// The time that a node is given to restart with its new key.
     static final Duration RETURN_MAX = Duration.ofSeconds(60);

@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 public final class RemovalRun {
     private static final Duration QUEUE_PATIENCE = Duration.ofSeconds(70);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
-    /// How long a forced removal waits for the remaining servers, so that it can report which files are lost.
+    /// How long a removal with `--force` waits for the remaining servers to check and copy file contents. The
+    /// wait lets the removal report which files are lost.
     private static final Duration FORCED_PATIENCE = Duration.ofSeconds(5);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(35);
     private static final Duration RETRY = Duration.ofMillis(200);
@@ -156,7 +157,8 @@ public final class RemovalRun {
         return Optional.empty();
     }
 
-    /// Returns the [Departure#losses] that were accepted by forcing the removal.
+    /// Returns a human-readable description of each risk that was accepted by forcing the removal, such as losing
+    /// files or the quorum.
     public List<String> losses() {
         return losses;
     }
@@ -291,7 +293,8 @@ public final class RemovalRun {
 
     private void releaseTurn() {
         if (context.isRecorded()) {
-            // If this proposal is lost, the next removal is merely delayed until a timeout (see RemovalQueue).
+            // The result is ignored. If this proposal is lost, the next removal is merely delayed until a
+            // timeout (see RemovalQueue).
             var _ = consensus.propose(CommandCodec.encode(
                     new Command.StepRemoval(seen.orElseThrow().logIndex(), own.at(VoterRemoval.Stage.GIVEN_UP))));
         }

@@ -41,7 +41,8 @@ public final class PlainStream implements Stream {
         });
     }
 
-    /// Runs an action that reads from the socket, and closes the socket if no byte arrives within the timeout.
+    /// Runs an action that reads from the socket. If no byte arrives within the read timeout, the socket is
+    /// closed.
     void reading(Action action) throws IOException {
         reads.guard(action);
     }

@@ -45,7 +45,8 @@ public record ErasableContents(
         return isComplete.get();
     }
 
-    /// Returns whether a pending proposal may rely on this node's copy for its write quorum.
+    /// Returns whether a pending proposal may rely on this node's copy of the file content. A proposal needs a
+    /// minimum number of copies on different nodes (the write quorum).
     public boolean mayBeLeased(Digest digest) throws IOException {
         return staged.root().stat(store.files().stagedPath(digest)) != null || prefixes.has(digest);
     }
@@ -61,6 +62,8 @@ public record ErasableContents(
         prefixes.unlink(digest);
     }
 
+    /// Truncates the history files that end with bytes of erased revisions. This concerns growing files, such as
+    /// logs, whose revisions are all stored in one shared history file.
     public void trimSharedFiles() throws IOException {
         store.growing().trim();
     }

@@ -38,9 +38,11 @@ import org.jspecify.annotations.Nullable;
 public final class GrowingCopies {
     /// The maximum number of bytes that are appended to a file in the folder in one step.
     private static final int STEP_BYTES = 4 << 20;
-    /// This limit on the hash states of one copy bounds the memory if the copy is far ahead of the folder.
+    /// The maximum number of intermediate hash states that are saved for one private copy. This limits memory use
+    /// if the private copy is far ahead of the file in the folder.
     private static final int STOPS_MAX = 4096;
-    /// Above this number, the least recently used copy stops growing, but remains in the history.
+    /// The maximum number of growing files whose private copies this class keeps extending. If there are more,
+    /// the least recently used copy stops growing, but remains in the history.
     private static final int COPIES_MAX = 1024;
     private static final int SAMPLE_BYTES = 4096;
     private static final ByteBuffer HOLE =
@@ -63,6 +65,8 @@ public final class GrowingCopies {
         void read(long from, long to, OpenContent.Sink sink) throws IOException;
     }
 
+    /// A range of bytes to append to a file in the folder.
+    ///
     /// @param reached the content that the file has after `bytes` were appended
     public record Tail(ByteBuffer bytes, Content.File reached) {}
 
@@ -138,7 +142,8 @@ public final class GrowingCopies {
         }
     }
 
-    /// Removes the trailing bytes that no remaining revision needs, as soon as no copy is being extended.
+    /// Truncates the private copies, to remove trailing bytes that no remaining revision needs. First waits until
+    /// no copy is being extended.
     void trim() throws IOException {
         resizing.writeLock().lock();
         try {
@@ -148,7 +153,8 @@ public final class GrowingCopies {
         }
     }
 
-    /// Returns null if the new revision does not begin with the bytes of the copy.
+    /// Appends the new bytes to an existing copy. Returns null if the new revision does not begin with the bytes
+    /// of the copy.
     private @Nullable Copy extend(Copy copy, Content.File base, Content.File content, Source source)
             throws IOException {
         Copy longer = new Copy(copy.file(), new TreeMap<>(copy.stops().tailMap(base.sizeBytes(), true)));

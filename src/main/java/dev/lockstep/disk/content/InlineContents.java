@@ -24,10 +24,16 @@ public final class InlineContents {
 
     private long bytes;
 
-    /// @param file the file in the folder to which the content was written, or null
+    /// The cached content of one small file.
+    ///
+    /// @param file the file in the folder to which the content was written, or null if it has not been written
+    ///     yet
     private record InlineContent(
             Bytes content, long logIndex, @Nullable Inode file) {}
 
+    /// Adds the content of a small file to the cache.
+    ///
+    /// @param logIndex the log index of the commit that carried the content
     public synchronized void add(Digest digest, Bytes content, long logIndex) {
         remove(digest);
         waiting.put(digest, new InlineContent(content, logIndex, null));
@@ -45,6 +51,7 @@ public final class InlineContents {
         remove(digest);
     }
 
+    /// Records that the cached bytes with this digest were written to the given file in the folder.
     public synchronized void placed(Digest digest, Inode file) {
         InlineContent before = waiting.remove(digest);
         if (before != null) {
@@ -52,6 +59,8 @@ public final class InlineContents {
         }
     }
 
+    /// Returns the file in the folder to which the cached bytes with this digest were written. Returns null if
+    /// the bytes have not been written yet or are not cached.
     public synchronized @Nullable Inode placedIn(Digest digest) {
         InlineContent carried = placed.get(digest);
         return carried == null ? null : carried.file();
@@ -79,7 +88,8 @@ public final class InlineContents {
         return carried == null ? null : carried.content();
     }
 
-    /// Returns the cached contents of the commits from `after` (exclusive) to `last` (inclusive).
+    /// Returns the cached file contents from the commits whose log index is greater than `after` and at most
+    /// `last`.
     public synchronized Map<Digest, Bytes> between(long after, long last) {
         Map<Digest, Bytes> found = new LinkedHashMap<>();
         for (Map<Digest, InlineContent> some : List.of(placed, waiting)) {
@@ -92,7 +102,8 @@ public final class InlineContents {
         return found;
     }
 
-    /// Call this only when the contents of all commits up to `logIndex` are on disk.
+    /// Removes the cached file contents from all commits up to `logIndex`. Call this only when all those contents
+    /// are on disk.
     public synchronized void forgetUpTo(long logIndex) {
         for (Map<Digest, InlineContent> some : List.of(placed, waiting)) {
             some.values().removeIf(carried -> {

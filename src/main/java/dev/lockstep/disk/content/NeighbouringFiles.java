@@ -34,6 +34,7 @@ public final class NeighbouringFiles {
         this.index = index;
     }
 
+    /// Opens a file content like [ContentStore#open], but first searches the prefetched index records.
     public @Nullable OpenContent open(Digest digest) throws IOException {
         if (!ahead.containsKey(digest) && hits >= HITS_MIN * reads) {
             reads++;

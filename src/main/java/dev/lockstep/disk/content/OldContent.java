@@ -11,6 +11,7 @@ import dev.lockstep.base.model.Digest;
 public record OldContent(Digest digest, long diskBytes, long sinceNanos, boolean wasPlaced) {
     private static final long BLOCK_BYTES = 4096;
 
+    /// Returns the disk space that a file of this size occupies, rounded up to whole blocks.
     public static long diskBytes(long sizeBytes) {
         return Math.ceilDiv(sizeBytes, BLOCK_BYTES) * BLOCK_BYTES;
     }

@@ -70,13 +70,16 @@ final class Prefixes {
         return find(digest) != null;
     }
 
+    /// Opens a revision of a growing file without verifying it. Returns null if no shared history file begins
+    /// with this revision.
     @Nullable
     OpenContent open(Digest digest) throws IOException {
         Prefix prefix = find(digest);
         return prefix == null ? null : new OpenFile(state.openRead(prefix.file()), prefix.sizeBytes(), null);
     }
 
-    /// Returns the path of the shared file if this revision fills all of it, and otherwise null.
+    /// Returns the path of the shared history file that stores this revision, if the revision fills the whole
+    /// file. Returns null otherwise.
     @Nullable
     RelativePath whole(Digest digest) throws IOException {
         Prefix prefix = find(digest);
@@ -127,6 +130,8 @@ final class Prefixes {
         }
     }
 
+    /// Compares this revision with the longest revision seen so far in the same shared history file. Passes the
+    /// shorter revision to the action, and keeps the longer revision in `longestOfFile`.
     private void visit(Digest digest, Map<RelativePath, Prefix> longestOfFile, Consumer<OldContent> action)
             throws IOException {
         Prefix prefix = find(digest);
@@ -155,7 +160,8 @@ final class Prefixes {
         state.unlinkIfThere(link(digest));
     }
 
-    /// Removes only the symlink of a revision. The data remains in the shared file until [#trim].
+    /// Removes only the symlink that records a revision. The data remains in the shared file until [#trim] is
+    /// called.
     synchronized void unlink(Digest digest) throws IOException {
         state.unlinkIfThere(link(digest));
     }

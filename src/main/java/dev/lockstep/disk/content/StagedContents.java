@@ -59,7 +59,9 @@ public final class StagedContents {
         }
     }
 
-    /// Moves a staged file to an unused path in the state directory. Returns false if there is no such file.
+    /// Moves the staged file with this digest to the unused path `target` in the state directory.
+    ///
+    /// @return false if there is no such staged file
     public boolean take(Digest digest, RelativePath target) throws IOException {
         if (!has(digest)) {
             return false;
@@ -73,7 +75,8 @@ public final class StagedContents {
         }
     }
 
-    /// Moves a file, which must match the digest, from elsewhere in the state directory back into staging.
+    /// Moves a file from elsewhere in the state directory back into the staging directory. The file must match
+    /// the digest.
     public void restage(Digest digest, RelativePath source) throws IOException {
         state.chmod(source, 0600);
         state.rename(source, state, files.stagedPath(digest), RenameMode.REPLACE);
@@ -86,6 +89,7 @@ public final class StagedContents {
         copied.add(digest);
     }
 
+    /// Returns the digests that were passed to [#markCopied] since the last call.
     public Set<Digest> takeCopied() {
         Set<Digest> taken = new HashSet<>(copied);
         copied.removeAll(taken);
@@ -109,7 +113,8 @@ public final class StagedContents {
         }
     }
 
-    /// Moves a staged file that was never written to the folder to the history, if that file exists.
+    /// Moves a file that was never written to the folder from the staging directory to the history. Does nothing
+    /// if the staging directory has no file with this digest.
     public void moveToHistory(Digest digest) throws IOException {
         if (state.stat(files.stagedPath(digest)) == null) {
             return;

@@ -38,7 +38,10 @@ public record StagedName(
         EDIT
     }
 
-    /// Counts the starts of the node, and the names that it has generated since the last start.
+    /// The part of a name that makes it unique.
+    ///
+    /// @param incarnation a counter that increases with every start of the node
+    /// @param count a counter that increases with every name that the node generates after its start
     public record Unique(long incarnation, long count) {}
 
     public static StagedName place(
@@ -50,7 +53,8 @@ public record StagedName(
         return new StagedName(Use.GONE, entry, base, expected, Revision.NONE, NOTHING, unique);
     }
 
-    /// Returns whether the name belongs to a new file rather than a replacement. This is faster than [#parse].
+    /// Returns whether this is the temporary name of a new file, as opposed to a replacement for an existing
+    /// file. This check is much faster than [#parse].
     public static boolean isOfNewEntry(Name name) {
         String text = new String(name.bytes().unsafeArray(), StandardCharsets.ISO_8859_1);
         return text.startsWith("place-")
@@ -98,6 +102,7 @@ public record StagedName(
         return Long.toString(number, RADIX);
     }
 
+    /// Parses a file name. Returns an empty result if the name does not have the format of [#toName].
     public static Optional<StagedName> parse(Name name) {
         String[] parts = name.bytes().toUtf8().split("-", -1);
         if (parts.length != PARTS) {

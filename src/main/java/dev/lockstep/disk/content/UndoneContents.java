@@ -21,6 +21,8 @@ public final class UndoneContents {
         this.store = store;
     }
 
+    /// Supplies the index in which the backup copies are looked up. Until this method is called, lookups find
+    /// nothing.
     void readFrom(FolderRoot state, UndoneIndex index) {
         source = new Source(state, index);
     }
@@ -41,7 +43,9 @@ public final class UndoneContents {
         return base == null || store.isOnDisk(base.digest()) ? null : base;
     }
 
-    /// Opens a backup copy without verifying it. Returns null if the copy or its base is missing.
+    /// Opens the backup copy of a reverted file without verifying it. Returns null if the copy is missing. Also
+    /// returns null if the copy stores only appended bytes, and this node lacks the revision that precedes those
+    /// bytes.
     @Nullable
     OpenContent open(Digest digest) throws IOException {
         Source from = source;

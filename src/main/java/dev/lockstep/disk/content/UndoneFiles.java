@@ -68,6 +68,10 @@ public final class UndoneFiles {
             @Nullable Content base,
             @Nullable Content earlier) {}
 
+    /// Opens the backup copies that are stored in the state directory.
+    ///
+    /// @param contents the store through which the copies become readable by digest
+    /// @param clock provides the time for the directory names
     public UndoneFiles(FolderRoot folder, FolderRoot state, ContentStore contents, InstantSource clock)
             throws IOException {
         this.folder = folder;
@@ -194,7 +198,8 @@ public final class UndoneFiles {
                 && FileDigests.of(to, content.sizeBytes()).equals(content.digest());
     }
 
-    /// Returns the previous backup copy if it is large, writable and of the same path, and otherwise null.
+    /// Returns the backup copy of the file's previous version, if that copy can be extended with the new bytes.
+    /// Returns null otherwise. The copy must be large, must belong to the same path, and must be writable.
     private UndoneIndex.@Nullable Copy continuable(Written written) throws IOException {
         UndoneIndex.Copy copy = written.earlier() instanceof Content.File earlier && earlier.inlineBytes() == 0
                 ? index.find(earlier.digest())
@@ -262,6 +267,8 @@ public final class UndoneFiles {
             return content.sizeBytes() - beginning.sizeBytes();
         }
 
+        /// Copies the appended bytes, and returns whether `beginning` followed by these bytes matches the
+        /// digest of `content`.
         boolean copyTo(FileHandle target, long offset) throws IOException {
             AtomicLong at = new AtomicLong(offset);
             source.read(beginning.sizeBytes(), content.sizeBytes(), bytes -> {
@@ -311,6 +318,8 @@ public final class UndoneFiles {
         return copy;
     }
 
+    /// Returns whether the path already exists below `top`, or whether a file is in the way of one of its parent
+    /// directories.
     private boolean isTaken(RelativePath top, RelativePath path) throws IOException {
         for (RelativePath at = path; !at.isRoot(); at = at.parent()) {
             Stamp there = state.stat(top.resolve(at));

@@ -62,6 +62,8 @@ final class UndoneIndex {
         state.fsyncDirectory(record.parent());
     }
 
+    /// Returns the backup copy of the reverted file with this digest. Returns null if no such file was reverted,
+    /// or if its copy was deleted.
     @Nullable
     Copy find(Digest digest) throws IOException {
         if (!isUsed || state.stat(recordPath(digest)) == null) {
@@ -121,6 +123,7 @@ final class UndoneIndex {
                 .flip();
     }
 
+    /// Decodes a record. Returns null if the record is damaged.
     private static @Nullable Copy decode(Digest digest, Bytes record) {
         ByteBuffer in = record.buffer();
         try {

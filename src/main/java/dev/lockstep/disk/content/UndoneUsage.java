@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// [UndoneFiles]). Also deletes backup copies on request. Thread-safe. Deletions hold the lock of the
 /// `UndoneIndex`, so they never overlap with a write by [UndoneFiles].
 public final class UndoneUsage {
-    /// The maximum number of missing base revisions that one call of [#review] reports.
+    /// The maximum number of missing revisions that one call of [#review] reports. A backup copy that stores only
+    /// appended bytes needs the revision that precedes those bytes (its base).
     private static final int BASES_MAX = 256;
 
     private final FolderRoot state;
@@ -33,6 +34,9 @@ public final class UndoneUsage {
     private final AtomicReference<Size> size = new AtomicReference<>(new Size(0, 0));
     private final AtomicReference<UndoneChanges> changes = new AtomicReference<>(new UndoneChanges(0, null));
 
+    /// The number and the total size of all backup copies of reverted files.
+    ///
+    /// @param bytes the sum of their file sizes
     public record Size(long files, long bytes) {
         Size with(long moreFiles, long moreBytes) {
             return new Size(files + moreFiles, bytes + moreBytes);
@@ -51,7 +55,8 @@ public final class UndoneUsage {
         this.store = store;
     }
 
-    /// Returns the result of the last [#measure], plus the copies made since then.
+    /// Returns the number and size of the backup copies: the result of the last [#measure], plus the copies made
+    /// since then.
     public Size size() {
         return size.get();
     }
@@ -60,6 +65,9 @@ public final class UndoneUsage {
         return changes.get();
     }
 
+    /// Counts one reverted change.
+    ///
+    /// @param written the path of the file or symlink that the change wrote, or null for any other change
     public void undid(@Nullable RelativePath written) {
         changes.updateAndGet(
                 before -> new UndoneChanges(before.count() + 1, written == null ? before.lastWritten() : written));
@@ -78,6 +86,8 @@ public final class UndoneUsage {
         return removeIf((_, stamp) -> isExpired.test(stamp.ctimeNanos()));
     }
 
+    /// Like [#measure], but selects the copies to remove by their path in the state directory and their stat
+    /// data.
     long removeIf(BiPredicate<RelativePath, Stamp> isChosen) throws IOException {
         Size[] found = {new Size(0, 0)};
         long[] removed = {0};
@@ -109,7 +119,8 @@ public final class UndoneUsage {
         }
     }
 
-    /// Removes a backup copy unless it has changed since it was selected, and then its empty parents.
+    /// Removes a backup copy unless it has changed since it was selected. Also removes the parent directories
+    /// that become empty.
     private boolean remove(RelativePath copy, Stamp seen) throws IOException {
         synchronized (index) {
             if (!seen.equals(state.stat(copy))) {

@@ -35,6 +35,8 @@ public final class UnsentRecords {
 
     private final AtomicLong count = new AtomicLong();
 
+    /// A batch of the oldest queued history records, which have not been sent to the cluster yet.
+    ///
     /// @param endOffset the file offset just after the last of these records
     public record Batch(List<Bytes> lines, long endOffset) {}
 
@@ -44,6 +46,7 @@ public final class UnsentRecords {
         }
     }
 
+    /// Loads the queue that the previous run of the node has left.
     UnsentRecords(FolderRoot state) throws IOException {
         this.state = state;
         if (state.stat(FILE) == null) {
@@ -150,6 +153,8 @@ public final class UnsentRecords {
                 .flip();
     }
 
+    /// Reads the frame at an offset. Returns null at the end of the file, or if the frame is incomplete or
+    /// corrupt.
     private static @Nullable Stored read(FileHandle file, long offset) throws IOException {
         OpenFile all = new OpenFile(file, file.stamp().sizeBytes(), null);
         ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);

@@ -17,6 +17,7 @@ final class AclAttributes {
 
     private AclAttributes() {}
 
+    /// A system call that reads or writes an extended attribute of an entry.
     @FunctionalInterface
     interface Call {
         /// @param name the address of the attribute's name
@@ -48,6 +49,7 @@ final class AclAttributes {
         return AccessList.decode(value.asSlice(0, bytes).asByteBuffer());
     }
 
+    /// Sets the mode and the access control lists of an entry, as [EntryPermissions#setLists] describes.
     static boolean write(Scratch scratch, Kind kind, int mode, String lists, Call set, Object path)
             throws FolderException {
         AccessLists all = AccessLists.parse(lists);

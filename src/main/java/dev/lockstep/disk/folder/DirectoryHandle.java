@@ -12,7 +12,8 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 
-/// An open directory. The handle still refers to the same directory after the directory is moved. Not thread-safe.
+/// An open directory. The handle still refers to the same directory after the directory is moved. Not
+/// thread-safe.
 public final class DirectoryHandle implements AutoCloseable {
     private static final int NAME_OFFSET = 19;
 
@@ -39,7 +40,9 @@ public final class DirectoryHandle implements AutoCloseable {
         return items;
     }
 
-    /// Adds the entries that one system call returns to `items`. Returns false at the end of the directory.
+    /// Adds the next batch of entries, as returned by one system call, to `items`.
+    ///
+    /// @return false at the end of the directory
     public boolean readNext(List<DirectoryItem> items) throws FolderException {
         return descriptor.use((scratch, number) -> {
             long bytes = NativeCalls.call(
@@ -49,6 +52,7 @@ public final class DirectoryHandle implements AutoCloseable {
         });
     }
 
+    /// Like [#list], but passes each entry to a callback, together with its stat data if that can be read.
     void look(FolderRoot.Look look) throws FolderException {
         for (List<DirectoryItem> items = new ArrayList<>(); readNext(items); items.clear()) {
             look(items, look);

@@ -20,6 +20,9 @@ final class DirectoryQuota {
 
     private DirectoryQuota() {}
 
+    /// Assigns the project number of a directory to a file.
+    ///
+    /// @return whether the file's number was changed; false if it already matches, or the directory has no number
     static boolean join(NativeFolderRoot root, RelativePath file, NativeFolderRoot to, RelativePath directory)
             throws FolderException {
         int wanted = to.atPlace("read quota of", directory, null, (scratch, place, _) -> {

@@ -85,7 +85,8 @@ final class DiskNumbers {
         return Statx.stamp(statx, number == 0 ? 0 : kept.getOrDefault(number, number));
     }
 
-    /// Lets a file system keep its earlier disk number `before`, instead of the newly assigned number `now`.
+    /// Lets a file system keep its earlier disk number: `before` is reported instead of the newly assigned number
+    /// `now`.
     void keep(long now, long before) {
         kept.put(now, before);
     }

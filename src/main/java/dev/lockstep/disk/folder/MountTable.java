@@ -25,7 +25,8 @@ final class MountTable {
         this.before = mounted();
     }
 
-    /// Reads the mount table again, and returns whether a file system was mounted or unmounted since the last call.
+    /// Reads the mount table again, and returns whether a file system was mounted or unmounted since the last
+    /// call.
     synchronized boolean refresh() {
         List<Mounted> now = mounted();
         boolean hasChanged = !now.equals(before);

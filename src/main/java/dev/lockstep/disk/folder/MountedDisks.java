@@ -31,6 +31,7 @@ public final class MountedDisks {
     private final @Nullable DiskNumbers numbers;
     private final @Nullable MountTable table;
     private final Set<RelativePath> tops = ConcurrentHashMap.newKeySet();
+    /// The newly found disks that [#takeNew] has not returned yet.
     private final Queue<RelativePath> found = new ConcurrentLinkedQueue<>();
 
     private final Map<RelativePath, MountChange> away = new ConcurrentSkipListMap<>();
@@ -63,6 +64,7 @@ public final class MountedDisks {
         return new MountedDisks(numbers, new MountTable(folder));
     }
 
+    /// Returns an instance without any disks, for a folder that is on a single file system.
     static MountedDisks none() {
         return new MountedDisks(null, null);
     }
@@ -271,6 +273,7 @@ public final class MountedDisks {
         return top == null ? null : top.child(HIDDEN);
     }
 
+    /// The directories on which disks are mounted.
     List<RelativePath> points() {
         return table == null ? List.of() : table.points();
     }

@@ -26,6 +26,8 @@ final class OpenDirectories {
         this.scratches = scratches;
     }
 
+    /// @param opener opens the directory, and returns a descriptor or a negated errno
+    /// @return the result of `action`, or the negated errno if the directory cannot be opened
     long act(RelativePath directory, ToIntFunction<RelativePath> opener, IntToLongFunction action) {
         boolean isOld = !descriptors.isEmpty() && System.nanoTime() - firstNanos > KEPT_NANOS_MAX;
         if (users == 0 && (isOld || descriptors.size() >= KEPT_MAX)) {

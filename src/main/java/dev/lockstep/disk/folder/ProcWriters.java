@@ -29,6 +29,7 @@ final class ProcWriters {
 
     private ProcWriters() {}
 
+    /// @param file the stat data of a regular file
     static Found of(Stamp file) {
         Found found = Found.NONE;
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {

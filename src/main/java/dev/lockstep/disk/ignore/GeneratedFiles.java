@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 /// Users can list generated files in `.lockstepgenerated`, in the syntax of [IgnoreRules]. That list takes
 /// precedence over the built-in list. Immutable.
 public final class GeneratedFiles {
+    /// The name of the file that lists the generated files, which is in the root of the folder.
     public static final Name FILE = Name.of(".lockstepgenerated");
 
     private static final IgnoreRules BUILT_IN = IgnoreRules.parse(Bytes.utf8("""

@@ -113,7 +113,10 @@ public final class IgnoreRules implements IgnoredPaths {
         }
     }
 
-    /// The rule that decides whether a path is ignored. Lines are numbered from 1.
+    /// The rule that decides whether a path is ignored.
+    ///
+    /// @param line the line number, starting at 1
+    /// @param text the text of the line, for display
     public record Decision(int line, String text, boolean isIgnored) {}
 
     private IgnoreRules(List<Rule> rules, List<String> problems) {
@@ -191,6 +194,7 @@ public final class IgnoreRules implements IgnoredPaths {
         return anyDepth > ANY_DEPTH_MAX;
     }
 
+    /// Returns the problems that were found in the rules file, as messages for the user.
     public List<String> problems() {
         return problems;
     }
@@ -221,11 +225,14 @@ public final class IgnoreRules implements IgnoredPaths {
         return rule != null && rule.ignores();
     }
 
+    /// Like [#isIgnored], but also returns the line of the rule that matched. Returns empty if no rule matches
+    /// the path.
     public Optional<Decision> decide(RelativePath path, boolean isDirectory) {
         return Optional.ofNullable(deciding(path, isDirectory))
                 .map(rule -> new Decision(rule.line(), shown(rule.bytes()), rule.ignores()));
     }
 
+    /// Formats a rule for display, as it is written in the file.
     static String shown(Bytes rule) {
         return Escaped.of(rule).replace("\\x5c", "\\");
     }

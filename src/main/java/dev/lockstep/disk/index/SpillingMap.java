@@ -98,6 +98,7 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         return stored == null ? null : values.reader().apply(ByteBuffer.wrap(stored));
     }
 
+    /// @return the previous value, or null
     public synchronized @Nullable V put(K key, V value) {
         V before = get(key);
         size += before == null ? 1 : 0;
@@ -114,6 +115,7 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         }
     }
 
+    /// @return the previous value, or null
     public synchronized @Nullable V remove(K key) {
         V before = get(key);
         if (before == null) {
@@ -140,7 +142,10 @@ public final class SpillingMap<K extends Comparable<K>, V> {
         size = 0;
     }
 
-    /// Returns the entries after `last`, which may have been removed since. Null stands for the beginning.
+    /// Returns the next entries in key order.
+    ///
+    /// @param last the last key that the caller has read, which may have been removed since; null to start at the
+    ///     beginning
     public synchronized List<Map.Entry<K, V>> after(@Nullable K last, int limit) {
         List<Map.Entry<K, V>> page = new ArrayList<>();
         if (floor == null) {

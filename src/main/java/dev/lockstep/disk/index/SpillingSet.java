@@ -24,6 +24,7 @@ public final class SpillingSet<K extends Comparable<K>> {
         return map.get(element) != null;
     }
 
+    /// @return whether the element is new
     public boolean add(K element) {
         return map.put(element, true) == null;
     }
@@ -36,10 +37,13 @@ public final class SpillingSet<K extends Comparable<K>> {
         map.clear();
     }
 
+    /// Returns up to `limit` elements that follow `last`, like [SpillingMap#after].
     public List<K> after(@Nullable K last, int limit) {
         return map.after(last, limit).stream().map(Map.Entry::getKey).toList();
     }
 
+    /// Returns a cursor over the elements. The cursor reads one page of elements at a time, and does not see
+    /// elements that are later added to the current page or to earlier pages.
     public Cursor<K> cursor() {
         return new Cursor<>(this::after);
     }

@@ -18,6 +18,7 @@ public final class Workspace {
     private final IndexStore store;
     private final AtomicLong ranges = new AtomicLong();
 
+    /// Creates the workspace, and removes the temporary records that earlier runs have left in the store.
     Workspace(IndexStore store) {
         this.store = store;
         if (store.hasAny(new byte[] {PREFIX})) {
@@ -30,15 +31,20 @@ public final class Workspace {
         return map(keys, values, memoryMax, (_, _) -> 1);
     }
 
+    /// Creates a map for elements whose size varies.
+    ///
+    /// @param heapBytes estimates the size of one element
     public <K extends Comparable<K>, V> SpillingMap<K, V> map(
             Codec<K> keys, Codec<V> values, int heapBytesMax, ToIntBiFunction<K, V> heapBytes) {
         return new SpillingMap<>(store, this::nextRange, keys, values, heapBytesMax, heapBytes);
     }
 
+    /// Creates a set for elements whose size varies.
     public <K extends Comparable<K>> SpillingSet<K> set(Codec<K> keys, int heapBytesMax, ToIntFunction<K> heapBytes) {
         return new SpillingSet<>(map(keys, PRESENT, heapBytesMax, (key, _) -> heapBytes.applyAsInt(key)));
     }
 
+    /// @param memoryMax the number of elements that the set keeps on the heap
     public <K extends Comparable<K>> SpillingSet<K> set(Codec<K> keys, int memoryMax) {
         return new SpillingSet<>(map(keys, PRESENT, memoryMax));
     }

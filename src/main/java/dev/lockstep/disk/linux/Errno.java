@@ -57,6 +57,7 @@ public enum Errno {
         return OTHER;
     }
 
+    /// A short description for the user.
     public String text() {
         return text;
     }

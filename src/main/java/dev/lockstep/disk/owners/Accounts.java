@@ -50,6 +50,8 @@ final class Accounts {
     private final BooleanSupplier isByNumber;
     private final Map<Object, Answer> answers = new ConcurrentHashMap<>();
 
+    /// The result of looking up one user or group.
+    ///
     /// @param group the primary group, if the account is a user
     /// @param isAnswered false if the lookup failed
     private record Account(String name, int id, int group, boolean isAnswered) {
@@ -67,10 +69,12 @@ final class Accounts {
         this.isByNumber = isByNumber;
     }
 
+    /// @param clock a monotonic clock in nanoseconds
     static Accounts users(LongSupplier clock, BooleanSupplier isByNumber) {
         return new Accounts("getpwuid_r", "getpwnam_r", clock, isByNumber);
     }
 
+    /// @param clock a monotonic clock in nanoseconds
     static Accounts groups(LongSupplier clock, BooleanSupplier isByNumber) {
         return new Accounts("getgrgid_r", "getgrnam_r", clock, isByNumber);
     }

@@ -66,10 +66,12 @@ public final class LocalUsers {
 
     private record Memberships(Set<Integer> groups, long sinceNanos) {}
 
+    /// @param clock a monotonic clock in nanoseconds
     public LocalUsers(LongSupplier clock) {
         this(clock, () -> false);
     }
 
+    /// @param isByNumber whether the cluster replicates owners by number
     public LocalUsers(LongSupplier clock, BooleanSupplier isByNumber) {
         this.clock = clock;
         this.users = Accounts.users(clock, isByNumber);
@@ -77,6 +79,7 @@ public final class LocalUsers {
         this.owners = new Owners(clock, isByNumber);
     }
 
+    /// Returns the name of a local user id, for display.
     public String name(int user) {
         String name = users.name(user);
         return user == 0 ? "root" : name.isEmpty() ? "user " + user : name;
@@ -144,7 +147,10 @@ public final class LocalUsers {
         return user != 0 && users.id(agreed.owner()) == user;
     }
 
-    /// Returns whether a user has all of the permissions. The stat data must include the access control lists.
+    /// Checks whether a user has the given permissions on a file on disk.
+    ///
+    /// @param rights the permissions to check, all of which are required
+    /// @param entry the stat data of the file, including its access control lists
     public boolean may(int user, int rights, Stamp entry) {
         return may(user, groupsOf(user), rights, entry);
     }
@@ -199,7 +205,10 @@ public final class LocalUsers {
         return lists.access().isEmpty();
     }
 
-    /// Returns whether a user has all of the permissions on an entry, which does not have to exist on this disk.
+    /// Checks whether a user has the given permissions according to replicated attributes.
+    ///
+    /// @param rights the permissions to check, all of which are required
+    /// @param agreed the replicated attributes of an entry, which does not have to exist on this disk
     public boolean may(int user, int rights, Attributes agreed) {
         AccessList named = AccessLists.in(agreed.group()).access();
         AccessList list = named.isEmpty()

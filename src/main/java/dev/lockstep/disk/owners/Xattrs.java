@@ -34,6 +34,7 @@ public final class Xattrs {
     /// The message about the last attribute that was lost when its file was replaced.
     private volatile Optional<String> lost = Optional.empty();
 
+    /// @param selection returns which attributes the cluster currently replicates
     Xattrs(Supplier<AttributeSelection> selection) {
         this.selection = selection;
     }
@@ -51,6 +52,7 @@ public final class Xattrs {
         return stamp == null || !mayHaveAny(stamp) ? stamp : with(stamp, root.localAttributes(path));
     }
 
+    /// Like [#stat], for an open file.
     public Stamp stamp(FileHandle file) throws FolderException {
         Stamp stamp = file.stampWithLists();
         return mayHaveAny(stamp) ? with(stamp, file.localAttributes()) : stamp;
@@ -101,6 +103,8 @@ public final class Xattrs {
     // --- writing ---
 
     /// Copies the local attributes of a replaced file to the file that replaces it.
+    ///
+    /// @param file the name of the file, for the message about attributes that could not be set
     public void keep(LocalAttributes kept, Name file, EntryPermissions permissions) throws FolderException {
         for (Map.Entry<Bytes, Bytes> one : kept.values().entrySet()) {
             // A file always has an SELinux label. If the policy forbids changing it, the default label is correct.

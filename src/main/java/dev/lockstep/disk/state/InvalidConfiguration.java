@@ -10,6 +10,8 @@ public final class InvalidConfiguration extends StartRefused {
         super(line, isForNow);
     }
 
+    /// Creates an exception for a problem that may be temporary, such as a directory whose disk is not mounted
+    /// yet.
     public static InvalidConfiguration forNow(String line) {
         return new InvalidConfiguration(line, true);
     }

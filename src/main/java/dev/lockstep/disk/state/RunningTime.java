@@ -61,6 +61,8 @@ public final class RunningTime implements AutoCloseable {
         spans.add(new Span(beforeMillis, beforeMillis, wallClock.millis() - beforeMillis));
     }
 
+    /// @param directory the state directory
+    /// @param nanoTime a monotonic clock in nanoseconds
     public static RunningTime open(Path directory, DurableFiles files, LongSupplier nanoTime, InstantSource wallClock)
             throws IOException {
         List<Span> spans = new ArrayList<>();

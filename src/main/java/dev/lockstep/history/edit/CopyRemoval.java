@@ -21,7 +21,8 @@ public final class CopyRemoval implements AutoCloseable {
 
     private static final int CLOSING_SECONDS_MAX = 5;
 
-    /// Commits can still arrive after shutdown, so the executor then discards new tasks instead of throwing.
+    /// The executor for the comparisons. Commits can still arrive after shutdown, so the executor then discards
+    /// new tasks instead of throwing an exception.
     private final ThreadPoolExecutor worker = new ThreadPoolExecutor(
             0,
             1,
@@ -54,6 +55,7 @@ public final class CopyRemoval implements AutoCloseable {
         }
     }
 
+    /// See [EqualCopies#review].
     public void review() {
         Objects.requireNonNull(copies).review();
     }

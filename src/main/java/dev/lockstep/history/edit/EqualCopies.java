@@ -44,8 +44,10 @@ public final class EqualCopies {
     private static final Duration YOUNG = Duration.ofMinutes(1);
     private static final Duration EQUAL_FOR = Duration.ofDays(1);
 
+    /// The maximum number of history records that are read for one path.
     private static final int RECORDS_MAX = 100;
 
+    /// The initial position, at which no conflict copy has been compared yet.
     private static final Position START = new Position(null, -1);
 
     private final Catalog catalog;
@@ -103,6 +105,8 @@ public final class EqualCopies {
         }
     }
 
+    /// Compares all conflict copies with their originals again. A copy is deleted if it has been equal to its
+    /// original for long enough.
     public void review() {
         isReviewDue.set(true);
         passed();
@@ -182,6 +186,8 @@ public final class EqualCopies {
         return new Page(view, deletions.stream().distinct().toList(), new Position(null, end));
     }
 
+    /// @return a change that deletes the conflict copy. The result is empty if the copy differs from the
+    ///     original, if a user has moved the copy, or if the two files have not been equal for long enough
     private Optional<Change> deletion(Catalog.View view, Entry copy) {
         Optional<Entry> original = Conflicts.original(view, copy)
                 .filter(file -> file.content().equals(copy.content()) || wasJustEqual(view, copy, file));

@@ -42,6 +42,9 @@ public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, Lis
         }
     }
 
+    /// One side of the conflict.
+    ///
+    /// @param label the name of the side in conflict markers
     record Side(Bytes bytes, String label) {}
 
     /// A change of one side, which replaces the lines from `begin` (inclusive) to `end` (exclusive) of the base.

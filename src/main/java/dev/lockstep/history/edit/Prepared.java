@@ -5,7 +5,8 @@ import java.util.Optional;
 
 /// The result of making the file content of a change available to the cluster.
 public sealed interface Prepared {
-    /// The result for a change that has no file content, or whose content a majority already has.
+    /// Returns the result for a change that needs no transfer. Either the change has no file content, or a
+    /// majority of the nodes already have the content.
     static Prepared nothing() {
         return new Ready(Optional.empty());
     }

@@ -27,6 +27,7 @@ final class ReleaseCursor {
 
     private final RelativePath path;
 
+    /// @param after the name of the last visited child, or null if no child has been visited
     private record Level(EntryId entry, @Nullable Name after) {}
 
     ReleaseCursor(EntryId top, RelativePath path) {
@@ -56,6 +57,8 @@ final class ReleaseCursor {
         return changes;
     }
 
+    /// Creates the changes for the children up to the first subdirectory, and then descends into that
+    /// subdirectory.
     private void visit(Catalog.View view, List<Entry> children, Content.File rules, List<Change> changes) {
         for (Entry child : children) {
             if (child.content().isDirectory()) {

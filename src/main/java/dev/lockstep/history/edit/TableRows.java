@@ -34,6 +34,7 @@ final class TableRows {
                         && hasEqualCounts(versions.stream().flatMap(TableRows::rows), separator));
     }
 
+    /// Returns the lines without comments, and with a placeholder for each quoted cell.
     private static Stream<String> rows(TextLines text) {
         return text.lines().stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))

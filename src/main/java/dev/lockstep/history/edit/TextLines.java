@@ -95,7 +95,8 @@ record TextLines(List<String> lines, Style style) {
         return style.lineEnding().equals("\n") && lines.stream().anyMatch(line -> line.endsWith("\r"));
     }
 
-    /// Returns the same text with each carriage return as a part of its line, as in a text with mixed line endings.
+    /// Returns the same text with each carriage return as a part of its line, as in a text with mixed line
+    /// endings.
     TextLines withReturnsInLines() {
         if (style.lineEnding().equals("\n")) {
             return this;

@@ -43,6 +43,7 @@ public final class Uploads {
     ///     this node's staging directory instead
     record Received(Content.File file, Optional<Bytes> inline) {}
 
+    /// Returns the number of bytes that this node has received for an upload, or 0 if the upload is unknown.
     public long receivedBytes(String name) {
         Upload upload = named.get(name);
         return upload == null ? 0 : upload.receivedBytes();
@@ -69,6 +70,7 @@ public final class Uploads {
         return new Body(stream, name, offset, length < 0 ? -1 : offset + length);
     }
 
+    /// The body of one request.
     public final class Body {
         private final InputStream stream;
         private final String name;
@@ -126,7 +128,8 @@ public final class Uploads {
                 long at = upload.takeOver(this);
                 upload.write(this, ByteBuffer.wrap(first));
                 isInterrupted = true;
-                // An earlier request may have delivered more bytes after the client asked for the resume offset.
+                // An earlier request for this upload may have delivered more bytes after the client asked for
+                // the resume offset. Skip the bytes that the node already has.
                 stream.skipNBytes(at - offset);
                 byte[] buffer = new byte[BUFFER_BYTES];
                 long checkSpaceAt = 0;
@@ -141,7 +144,8 @@ public final class Uploads {
                     upload.write(this, ByteBuffer.wrap(buffer, 0, got));
                     isInterrupted = true;
                 }
-                // A client that reads from a pipe announces no length, but the upload's first request may have.
+                // A client that reads from a pipe announces no length. The first request of the same upload may
+                // have announced the size, though.
                 long announced = Math.max(sizeBytes, upload.sizeBytes);
                 isInterrupted = upload.receivedBytes() < announced;
                 requireWhole(upload.receivedBytes(), announced);

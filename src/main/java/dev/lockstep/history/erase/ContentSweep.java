@@ -86,11 +86,14 @@ final class ContentSweep {
         return false;
     }
 
+    /// Returns whether more than one batch of file contents is left. If so, the caller can call [#step] again
+    /// without a pause.
     boolean hasFurtherParts() {
         return unasked.size() > ASKED_MAX;
     }
 
-    /// Queues the stored contents that still have to be erased, and returns whether the listing was complete.
+    /// Lists the stored file contents, and queues those that still have to be erased. Returns whether the listing
+    /// was complete.
     private boolean list() throws IOException {
         boolean isComplete = contents.forEach(content -> {
             if ((listedNanos.isEmpty() || candidates.contains(content)) && !recorded.contains(content)) {

@@ -55,6 +55,8 @@ final class LocalErasure implements AutoCloseable {
     private final Deque<Stage> left = new ArrayDeque<>(List.of(Stage.values()));
     private @Nullable CompletableFuture<Void> synced;
 
+    /// @param erasedIndex the log index of the last erasure that this node has already finished
+    /// @param dueIndex see [dev.lockstep.cluster.catalog.records.ErasureProgress]
     LocalErasure(ErasingMember member, CopyLeases.Observer leases, long erasedIndex, long dueIndex) {
         this.member = member;
         this.erasedIndex = erasedIndex;
@@ -72,6 +74,8 @@ final class LocalErasure implements AutoCloseable {
         return left.isEmpty();
     }
 
+    /// Runs the remaining stages until a stage has to wait.
+    ///
     /// @return whether the erasure has made progress
     boolean step() throws IOException, InterruptedException {
         int stages = left.size();

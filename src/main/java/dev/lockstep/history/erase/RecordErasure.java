@@ -18,6 +18,7 @@ final class RecordErasure {
     private final Workspace workspace;
     private @Nullable Job job;
 
+    /// @param committed completes when `part` has been committed
     private record Job(
             Workspace.Scope scope,
             ErasureParts parts,

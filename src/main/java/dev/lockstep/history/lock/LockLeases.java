@@ -43,6 +43,7 @@ public final class LockLeases {
     /// @param sinceNanos when this node first saw this version of the record, or last heard from its holder
     private record Seen(long version, long sinceNanos) {}
 
+    /// A request to acquire a lock, or to renew its lease.
     public record LockClaim(RelativePath path, String id, String user, Mode mode) {
         public enum Mode {
             RENEW,
@@ -118,6 +119,7 @@ public final class LockLeases {
         return new Command.SwapLock(path, version, Optional.ofNullable(next), Optional.empty());
     }
 
+    /// Returns the command with which a holder records a run of its job.
     Command.SwapLock record(RelativePath path, HeldLock lock, long coveredIndex) {
         LockRun run = new LockRun(lock.token(), wallClock.millis(), coveredIndex);
         return new Command.SwapLock(path, lock.version(), Optional.of(lock), Optional.of(run));

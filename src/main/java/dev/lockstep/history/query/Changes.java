@@ -42,6 +42,8 @@ public record Changes(Catalog catalog, ReadPoint readPoint, LogProgress progress
     /// Each check reads the whole backlog, so more renamed directories in one page are checked in groups.
     private static final int DIRECTORY_CHECKS_MAX = 8;
 
+    /// A client's request for changes.
+    ///
     /// @param since the log index up to which the client has all changes
     /// @param filter selects the changes to return
     /// @param isAgreed whether to return committed changes without waiting until they are in this node's folder
@@ -55,7 +57,8 @@ public record Changes(Catalog catalog, ReadPoint readPoint, LogProgress progress
             Duration patience) {}
 
     public sealed interface Answer {
-        /// @param index once the client has processed this answer, it has all selected changes up to this index
+        /// @param index the log index up to which the client has all selected changes, once it has processed
+        ///     this answer
         record ChangeBatch(long index, List<AgreedChange> changes) implements Answer {}
 
         /// The requested changes are not in the journal.
@@ -70,6 +73,8 @@ public record Changes(Catalog catalog, ReadPoint readPoint, LogProgress progress
     ///     [Question#isAgreed]
     public record AgreedChange(JournalLine line, boolean isPlaced) {}
 
+    /// The range of log indexes for which clients can request changes.
+    ///
     /// @param last the last log index that the catalog has applied
     /// @param first the first log index whose changes are known
     public record Known(long last, long first) {}
@@ -195,7 +200,8 @@ public record Changes(Catalog catalog, ReadPoint readPoint, LogProgress progress
         });
     }
 
-    /// Returns whether two deletions by one node belong together. A large backward clock jump separates them.
+    /// Returns whether two deletions by the same node are close enough in time to belong to one bulk deletion. A
+    /// large backward jump of the clock also ends a bulk deletion.
     static boolean isSameDeletion(long beforeMillis, long millis) {
         return Math.abs(millis - beforeMillis) <= DELETION_PAUSE_MILLIS;
     }

@@ -25,6 +25,7 @@ import java.util.function.Predicate;
 public final class Deletions {
     /// Two file deletions belong to the same group only if they are at most this far apart.
     private static final long TOGETHER_MILLIS = 10_000;
+    /// The maximum number of file names that are listed for one deletion.
     private static final int NAMES_MAX = 1_000;
 
     private final Catalog.View view;
@@ -33,7 +34,8 @@ public final class Deletions {
     private final Map<RelativePath, Boolean> existing = new HashMap<>();
     private final Map<Cause, Group> latest = new HashMap<>();
     private final List<Group> groups = new ArrayList<>();
-    /// For each node, the time of its oldest deletion that this listing has read so far.
+    /// For each node, the time of the last deletion by that node that this listing has read. Deletions are read
+    /// from newest to oldest.
     private final Map<NodeId, Long> reached = new HashMap<>();
 
     /// A group of files that were deleted together.
@@ -134,6 +136,7 @@ public final class Deletions {
         return found.groups.stream().limit(limit).map(Group::shown).toList();
     }
 
+    /// Returns a key that sorts newer deletions first, and that ends with the entry id.
     private static Bytes newestFirst(HistoryRecord end) {
         return Bytes.wrap(ByteBuffer.allocate(3 * Long.BYTES)
                 .putLong(~end.revision().logIndex())
@@ -160,7 +163,8 @@ public final class Deletions {
                         .noneMatch(group -> isTogether(group, Objects.requireNonNull(reached.get(group.cause.node()))));
     }
 
-    /// A large backward jump of the clock also ends a group.
+    /// Returns whether a deletion at this time is close enough to belong to the group. A large backward jump of
+    /// the clock also ends a group.
     private static boolean isTogether(Group group, long millis) {
         return Math.abs(group.startMillis - millis) <= TOGETHER_MILLIS;
     }

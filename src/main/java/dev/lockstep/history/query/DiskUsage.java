@@ -14,6 +14,7 @@ import java.util.function.Function;
 /// @param kept selects the file contents that have not been pruned
 public record DiskUsage(
         Catalog catalog, ReadPoint readPoint, Function<List<Digest>, Set<Digest>> kept, Workspace workspace) {
+    /// @param limit the maximum number of entries in the report
     public ReadResult<UsageReport> of(RelativePath path, int limit, boolean isLocal) throws InterruptedException {
         if (readPoint.index(isLocal).isEmpty()) {
             return new ReadResult.NoQuorum<>();

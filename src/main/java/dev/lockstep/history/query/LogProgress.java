@@ -41,7 +41,8 @@ public final class LogProgress implements AutoCloseable {
         }
     }
 
-    /// Returns whether this log index was applied more than `age` ago. The result may lag by up to a second.
+    /// Returns whether the catalog applied this log index more than `age` ago. The result may lag by up to one
+    /// second.
     synchronized boolean isOlder(long index, Duration age) {
         mark();
         long nowNanos = System.nanoTime();

@@ -38,7 +38,8 @@ final class UsageCount {
     private final Function<List<Digest>, Set<Digest>> kept;
     private final SpillingMap<Name, Sizes> entries;
 
-    /// The checksums (of report row and content) of the counted versions, so that each counts once per row.
+    /// The checksums of the file versions that have been counted, each computed from the report row and the
+    /// content. Identical versions are counted only once in each row of the report.
     private final SpillingSet<Long> counted;
 
     private final List<OldVersion> unasked = new ArrayList<>();

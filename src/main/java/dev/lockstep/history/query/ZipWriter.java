@@ -54,6 +54,7 @@ final class ZipWriter implements AutoCloseable {
     interface Overflow {
         void add(ByteBuffer bytes) throws IOException;
 
+        /// Writes to `sink` all bytes that have been stored so far.
         void readBack(OpenContent.Sink sink) throws IOException;
     }
 

@@ -18,7 +18,8 @@ public enum HistoryLimit {
         this.text = text;
     }
 
-    /// Returns the name of this limit in the API, which is the name of its setting if it has one.
+    /// Returns the name of this limit in the API. If a setting controls the limit, this is the name of the
+    /// setting.
     public String text() {
         return text;
     }

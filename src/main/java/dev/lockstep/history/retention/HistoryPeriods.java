@@ -57,8 +57,9 @@ public final class HistoryPeriods {
         this.age = age;
     }
 
-    /// Proposes a new period if one is due. Call this soon after commits, and periodically when there are none.
-    /// A failed proposal is repeated by a later call.
+    /// Proposes to begin a new period for tracking the folder's peak size ([PeakSizes]), if a new period is due.
+    /// Call this soon after commits, and periodically when there are no commits. A failed proposal is repeated by
+    /// a later call.
     public void round() {
         if (proposed.isDone()) {
             catalog.read(this::next)

@@ -48,7 +48,8 @@ public final class Redundancy {
     private static final int BATCH_RECORDS = 256;
     private static final int ASKED_FOR_MAX = 2 * BATCH_RECORDS;
     private static final int TOGETHER_EACH_BYTES_MAX = 128 << 10;
-    /// Superseded versions beyond this number are checked later, when all history records are read again.
+    /// The maximum number of superseded file versions that `Pass.unreplaced` tracks. Any further versions are
+    /// checked later, when all history records are read again.
     private static final int UNREPLACED_MAX = 1024;
 
     static final int NAMED_MAX = 5;
@@ -182,7 +183,8 @@ public final class Redundancy {
         private long countedIndex = -1;
         /// The applied index of the catalog at the previous call of [#round].
         private long seenIndex = -1;
-        /// When a backlog of unread history records began, or empty if less than a full batch is waiting.
+        /// When a backlog of unread history records began. Empty if less than one full batch of records is
+        /// waiting.
         private OptionalLong followingSinceNanos = OptionalLong.empty();
 
         private final UnplacedContents current;
@@ -209,7 +211,8 @@ public final class Redundancy {
         boolean round() throws IOException, InterruptedException {
             boolean isBehind;
             List<Digest> due;
-            // The removal of a voter waits for a complete count, so all records are then read before any copying.
+            // The removal of a voter has to wait for a complete count of the under-replicated file contents.
+            // While a voter is being removed, therefore read all history records before copying anything.
             do {
                 try (var _ = parts.store().stay()) {
                     isBehind = !shortfall.isFull() && read();

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///    bits to reach the same rank. The history of a constantly changing file therefore becomes sparser with age.
 /// 4. Partly written (*unfinished*) versions, unless the file has no complete version.
 final class RetentionRank {
-    /// The lowest rank, for a content that users cannot request because it has no history record.
+    /// The lowest rank. It is given to a file content that has no history record, because users cannot request
+    /// such a content.
     static final long NONE = 0;
 
     private static final long UNFINISHED = NONE + 1;
@@ -33,7 +34,8 @@ final class RetentionRank {
     private static final int LAST_OF_QUIET_FILE = 3 * LAST_VERSION;
     private static final int TIME_BITS = 48;
 
-    /// A file counts as busy if it was saved this many times within the hour before its last change.
+    /// A file counts as frequently saved ("busy") if it was saved this many times within the hour before its last
+    /// change.
     private static final int BUSY_SAVES = 5;
 
     private static final long HOUR_MILLIS = 3_600_000;
@@ -41,6 +43,7 @@ final class RetentionRank {
     private RetentionRank() {}
 
     /// @param nowMillis the current time, in milliseconds since 1970
+    /// @return the rank of each file content. A content with a higher rank should be kept longer
     static Map<Digest, Long> of(Catalog.View view, Collection<Digest> contents, long nowMillis) {
         Map<Digest, Long> worth = new HashMap<>();
         contents.forEach(content -> worth.put(content, NONE));
@@ -48,6 +51,8 @@ final class RetentionRank {
         return worth;
     }
 
+    /// Returns whether a file version with this retention rank is the last version before a file was changed or
+    /// deleted.
     static boolean isLastVersion(long worth) {
         return worth >> TIME_BITS >= LAST_VERSION;
     }

@@ -27,7 +27,8 @@ final class Shortfall {
     /// The maximum number of retries (about two minutes) when no reachable node has a file content, but an
     /// unreachable node may have it. The content is then ignored until all history records are read again.
     private static final int ATTEMPTS_MAX = 7;
-    /// If copies are still missing after this many lookups, this node copies the content even if not selected.
+    /// Normally only selected servers copy an under-replicated file content. If copies are still missing after
+    /// this many lookups, this node copies the content even if it was not selected.
     private static final int PATIENT_ATTEMPTS = 4;
 
     private static final int WAITING_MAX = 10_000;
@@ -82,6 +83,7 @@ final class Shortfall {
         this.keepers = keepers;
     }
 
+    /// Returns whether the queue is full, so that the caller should stop adding file contents for the moment.
     boolean isFull() {
         return waiting.size() >= WAITING_MAX;
     }
@@ -90,7 +92,8 @@ final class Shortfall {
         return waiting.isEmpty();
     }
 
-    /// If the content is already queued, its retry delay is unchanged.
+    /// Queues a missing file content, so that this node will ask which nodes have a copy. If the content is
+    /// already queued, its retry delay is unchanged.
     void add(Content.File lacking, HistoryRecord line, long nowNanos) {
         waiting.putIfAbsent(lacking.digest(), new Waiting(lacking, line, nowNanos));
     }
@@ -103,6 +106,7 @@ final class Shortfall {
         Objects.requireNonNull(waiting.get(lacking.digest())).isUnnoticed = true;
     }
 
+    /// Requests that a queued file content is counted in [#gone] if it turns out that no server has it.
     void countIfGone(Digest content) {
         Objects.requireNonNull(waiting.get(content)).isCountedIfGone = true;
     }
@@ -126,7 +130,8 @@ final class Shortfall {
         return Objects.requireNonNull(waiting.get(content)).attempts == 0;
     }
 
-    /// Records the result of a lookup, and schedules the next one if it is needed.
+    /// Records which nodes have reported a copy of the file content, and schedules the next lookup if one is
+    /// needed.
     ///
     /// @param isWanted whether this node wants a copy even if enough other servers have the content
     void answered(Digest content, Holders holders, boolean isWanted, long nowNanos) {
@@ -158,7 +163,8 @@ final class Shortfall {
                 .toList();
     }
 
-    /// Records that copying has failed. Another lookup precedes the next attempt.
+    /// Records that copying a file content has failed. Before the next attempt, this node asks again which nodes
+    /// have the content.
     void failed(Digest content) {
         Waiting one = Objects.requireNonNull(waiting.get(content));
         one.hasFailed = true;
@@ -168,7 +174,8 @@ final class Shortfall {
         waiting.remove(content);
     }
 
-    /// Returns this node's share of the under-replicated contents, each of which only one server counts.
+    /// Returns this node's share of the count of under-replicated file contents. Each such content is counted by
+    /// only one server.
     long few() {
         return held().filter(one -> one.rank == 0).count();
     }
@@ -180,7 +187,8 @@ final class Shortfall {
                 .toList();
     }
 
-    /// Returns the log index up to which all superseded versions have been looked up.
+    /// Returns the log index up to which the lookups are complete. For each file version that was superseded up
+    /// to this index, this node knows which nodes have a copy.
     long knownIndex() {
         return waiting.values().stream()
                 .filter(one -> one.holders.isEmpty() && one.attempts <= 1)

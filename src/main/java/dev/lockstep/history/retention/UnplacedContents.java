@@ -29,7 +29,8 @@ final class UnplacedContents {
     /// The number of file contents in one request to the peers. Each search sends only one such request, unless a
     /// voter is being removed.
     private static final int ASKED_MAX = 4096;
-    /// Contents beyond this number are counted, but not remembered in `Census.unheld`.
+    /// The maximum size of `Census.unheld`, the set of file contents that no node has reported. Any further such
+    /// contents are counted, but not remembered individually.
     private static final int UNHELD_MAX = 20_000;
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -41,7 +42,8 @@ final class UnplacedContents {
     private long searchedNanos;
     private long searchTookNanos;
     private long logIndex = -1;
-    /// The log index that the folder's control loop had processed at the last count.
+    /// The log index that the folder's control loop had processed when the under-replicated file contents were
+    /// last counted.
     private long seenIndex = -1;
 
     private long placedIndex;
@@ -62,7 +64,8 @@ final class UnplacedContents {
         private long few;
         private long nowhere;
         private long leaving;
-        /// The number of contents that this search has asked about, except those that no node had last time.
+        /// The number of file contents that this search has asked the peers about. A file content is not
+        /// counted if no node had it in the previous search.
         private long asked;
 
         private boolean hasNewUnheld;
@@ -173,7 +176,8 @@ final class UnplacedContents {
         }
     }
 
-    /// Records that no node has reported a copy, and returns whether the previous search had the same result.
+    /// Records that no node has reported a copy of the file content. Returns whether the previous search had the
+    /// same result.
     private boolean addUnheld(Digest content, Census found) {
         if (found.unheld.size() >= UNHELD_MAX) {
             found.furtherUnheld += Integer.toUnsignedLong(content.hashCode()) + 1;
@@ -198,10 +202,13 @@ final class UnplacedContents {
         return isEmpty;
     }
 
+    /// Returns the log index up to which the counts of under-replicated file contents are complete.
     long logIndex() {
         return logIndex;
     }
 
+    /// Returns this node's share of the count of under-replicated file contents. Each such content is counted by
+    /// only one server.
     long few() {
         return last.few;
     }
@@ -217,6 +224,7 @@ final class UnplacedContents {
         return last.leaving;
     }
 
+    /// Returns the first few of the entries that [#leaving] counts.
     List<Entry> someLeaving() {
         return last.someLeaving;
     }

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class WitnessStore implements AvailableSpace.Reclaimer {
     /// The disk space that is kept free for the log and small files, so that a full witness can still vote.
     private static final long SPARE_BYTES = 128L << 20;
-    /// The interval between two rounds, which is longer than a server needs to make a written file durable.
+    /// The interval at which the witness asks the servers which file contents they have. The interval is longer
+    /// than a server needs to make a written file durable.
     public static final Duration ROUND = Duration.ofSeconds(15);
     /// The number of calls of [#tryRound] in an hour. If the servers have been up to date for this long and still
     /// lack a file content, the witness removes its copy. The servers have then either pruned the content, or it
@@ -44,6 +45,7 @@ public final class WitnessStore implements AvailableSpace.Reclaimer {
 
     /// Queries the members that have a folder.
     public interface Servers {
+        /// @return the given file contents that every server currently has
         Set<Digest> everywhere(List<Digest> contents) throws IOException;
 
         /// @return the given file contents that a member is about to propose
@@ -60,7 +62,8 @@ public final class WitnessStore implements AvailableSpace.Reclaimer {
         this.servers = servers;
     }
 
-    /// Runs one round, and logs a failure instead of throwing it. Call this at the interval [#ROUND].
+    /// Removes the file contents that the witness does not need any more. A failure is logged and not thrown.
+    /// Call this at the interval [#ROUND].
     public void tryRound() throws InterruptedException {
         try {
             round();

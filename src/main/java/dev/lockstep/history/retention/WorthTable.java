@@ -31,6 +31,7 @@ final class WorthTable {
         }
     }
 
+    /// @return the retention rank of the file content, or [RetentionRank#NONE] if it has no history record
     long of(Digest content) {
         int slot = slot(key(content));
         return keys[slot] != 0

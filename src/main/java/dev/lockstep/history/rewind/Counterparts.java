@@ -41,7 +41,8 @@ final class Counterparts {
         return known;
     }
 
-    /// Returns the new entry at the path of a deleted entry of the earlier tree, if there is one.
+    /// Given an entry of the earlier tree that was deleted, returns the new entry at the same path, if there is
+    /// one.
     Optional<Entry> successor(Entry earlier) {
         return directory(earlier.parent())
                 .map(parent -> now.child(parent, earlier.name()))

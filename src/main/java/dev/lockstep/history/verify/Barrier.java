@@ -123,6 +123,8 @@ public record Barrier(
         }
     }
 
+    /// Scans this node's whole folder, without waiting for other nodes.
+    ///
     /// @return false if the scan has not finished in time
     boolean scan(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
@@ -141,7 +143,8 @@ public record Barrier(
                 .toList();
     }
 
-    /// After a timeout or an interrupt, the request is cancelled, so that the control loop discards it.
+    /// Waits until the control loop has answered a request. After a timeout or an interrupt, the request is
+    /// cancelled so that the control loop discards it.
     private static <T extends @Nullable Object> T await(CompletableFuture<T> request, Duration timeout)
             throws IOException, InterruptedException {
         try {
@@ -160,6 +163,8 @@ public record Barrier(
         }
     }
 
+    /// Returns the implementation of `lockstep sync --from-all`, which waits for the changes of the other
+    /// members.
     public Gathering gathering() {
         return new Gathering(self, new OwnFolder(), questions);
     }
@@ -208,7 +213,8 @@ public record Barrier(
         }
     }
 
-    /// Retries until a leader answers, because there is none just after a start or during an election.
+    /// Obtains the leader's commit index (a Raft read index), and retries until a leader answers. There is no
+    /// leader just after a start or during an election.
     private long readIndex(long deadline) throws IOException, InterruptedException {
         try {
             return Polling.every(ASK_AGAIN)
@@ -278,7 +284,8 @@ public record Barrier(
         }
     }
 
-    /// An unreachable member is called again until the deadline, because it may be starting.
+    /// Waits for the answer of a member. An unreachable member is called again until the deadline, because the
+    /// member may be starting.
     private static Bytes answer(
             PeerQuestions questions,
             NodeId peer,

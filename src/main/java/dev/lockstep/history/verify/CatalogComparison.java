@@ -26,7 +26,8 @@ public final class CatalogComparison {
 
     /// The digest of the catalog is recorded at every log index that is a multiple of this number.
     static final long EVERY_ENTRIES = 4096;
-    /// A member that lags behind the oldest of the kept digests is compared once it has caught up.
+    /// The maximum number of catalog digests that are kept. A member that lags behind the oldest of these digests
+    /// is compared once it has caught up.
     static final int KEPT_MAX = 64;
 
     public static final Duration ASK_EVERY = Duration.ofSeconds(20);
@@ -45,7 +46,8 @@ public final class CatalogComparison {
 
     /// The thread that applies commits calls this after each log index.
     public void applied(long logIndex) {
-        // While the log is replayed after a restart, the catalog and its digest are already at a later index.
+        // Skip log entries that are replayed after a restart. The catalog is then already at a later index, so
+        // its digest does not belong to this index.
         if (logIndex % EVERY_ENTRIES == 0 && catalog.appliedIndex() == logIndex) {
             keep(logIndex, catalog.read(Catalog.View::digest));
         }
@@ -116,6 +118,7 @@ public final class CatalogComparison {
         return Optional.empty();
     }
 
+    /// Encodes the recorded digests as text. Each line contains a log index and its digest.
     public synchronized Bytes encode() {
         StringBuilder text = new StringBuilder();
         kept.forEach((logIndex, digest) ->

@@ -43,6 +43,7 @@ final class FileCursor {
         return total;
     }
 
+    /// @return the next file, or null if all files have been visited
     @Nullable
     Inode next() {
         while (page.isEmpty() && !position.equals(last)) {

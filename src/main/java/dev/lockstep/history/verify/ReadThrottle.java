@@ -24,6 +24,7 @@ public final class ReadThrottle implements LongConsumer {
         void rest(Duration time);
     }
 
+    /// @param nanoTime a monotonic clock, in nanoseconds
     public ReadThrottle(LongSupplier nanoTime, Rest rest) {
         this.nanoTime = nanoTime;
         this.rest = rest;
@@ -35,7 +36,9 @@ public final class ReadThrottle implements LongConsumer {
         isPaused = true;
     }
 
-    /// Sleeps if the reads are too fast. Call this after each read, with the number of bytes read.
+    /// Records that some bytes were read, and sleeps if the reads are too fast. Call this after each read.
+    ///
+    /// @param read the number of bytes read since the previous call
     @Override
     public void accept(long read) {
         long nowNanos = nanoTime.getAsLong();

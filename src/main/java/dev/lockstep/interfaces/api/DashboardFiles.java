@@ -45,6 +45,8 @@ final class DashboardFiles {
         send(call.request().getRequestURI(), call);
     }
 
+    /// Sends a file of the dashboard.
+    ///
     /// @param uri the URI of an existing file, which may differ from the URI of the request
     void send(String uri, ApiCall call) throws IOException {
         HttpServletResponse response = call.response();

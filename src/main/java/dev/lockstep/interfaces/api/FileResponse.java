@@ -40,7 +40,8 @@ final class FileResponse {
 
     private FileResponse() {}
 
-    /// The conditional headers are evaluated first, so that a failed condition saves reading the file.
+    /// The conditional headers are evaluated first, because the file does not have to be read if a condition
+    /// fails.
     static void send(FileRevision file, ApiCall call) throws IOException {
         String tag = ETags.of(file.revision());
         call.response().setHeader("ETag", tag);
@@ -94,7 +95,8 @@ final class FileResponse {
         }
     }
 
-    /// Returns null to send the whole file, which is also the answer to a request for several ranges.
+    /// Returns the requested byte range, or null to send the whole file. A request for several ranges also gets
+    /// the whole file.
     private static @Nullable List<ByteRange> ranges(FileRevision file, HttpServletRequest request) {
         String range = request.getHeader("Range");
         String ifSame = request.getHeader("If-Range");

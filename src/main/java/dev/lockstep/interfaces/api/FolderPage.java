@@ -16,6 +16,8 @@ import java.util.function.Supplier;
 record FolderPage(String folder, Access access, Supplier<Address> plain, Supplier<Optional<Address>> secure) {
     private static final Set<String> EVERYWHERE = Set.of("0.0.0.0", "::");
 
+    /// Returns the URL at which browsers reach this dashboard.
+    ///
     /// @param host the host name to put into the URL if the server listens on all interfaces
     String home(String host) {
         return secure.get()
@@ -35,7 +37,8 @@ record FolderPage(String folder, Access access, Supplier<Address> plain, Supplie
                         + (sharesHost(request, asked) ? request.getServerName() + ":" + bound.port() : bound) + "/");
     }
 
-    /// Returns whether the browser uses one host name, and thus the same cookies, here and for `asked`.
+    /// Returns whether the browser uses the same host name for this dashboard and for the dashboard `asked`. If
+    /// so, the browser sends the same cookies to both dashboards.
     boolean sharesHost(HttpServletRequest request, FolderPage asked) {
         return bound(request)
                 .map(Address::host)

@@ -34,9 +34,11 @@ import java.util.regex.Pattern;
 ///
 /// @param certificate the PEM file that contains the certificate and its chain
 /// @param key the PEM file that contains the unencrypted private key in PKCS #8 format
-/// @param digests the digests of the two files from which `keys` was loaded
+/// @param keys a key store with the key and the certificates from the two files
+/// @param digests the digests of the two files from which the key store was loaded
 public record HttpsConfig(Address address, Path certificate, Path key, KeyStore keys, List<Digest> digests) {
-    /// The `KeyStore` API requires a password. It protects nothing, because the key store exists only in memory.
+    /// The `KeyStore` API requires a password. The password does not affect security, because the key store
+    /// exists only in memory.
     static final String PASSWORD = "lockstep";
 
     private static final String ALIAS = "https";
@@ -84,7 +86,8 @@ public record HttpsConfig(Address address, Path certificate, Path key, KeyStore 
         return List.of(Digest.of(savedCertificate), Digest.of(savedKey));
     }
 
-    /// Normalizes PEM text. Other bytes are passed on unchanged, because they may be in the DER format.
+    /// Normalizes the text of a certificate file. If the file is not in PEM format, its bytes are passed on
+    /// unchanged, because the file may be in the binary DER format.
     private static InputStream certificates(Bytes saved) {
         String text = pem(saved);
         return new ByteArrayInputStream(

@@ -38,7 +38,8 @@ record JournalResources(Changes changes) {
         Changes.Answer.ChangeBatch found = changes.latest(after, before, limit, filter(call));
         List<JournalLine> lines =
                 found.changes().stream().map(Changes.AgreedChange::line).toList();
-        // If this page is full, the erasures before its oldest change belong on later pages.
+        // The response is paginated. If this page is full, omit the erasures that happened before the oldest
+        // change on this page. Those erasures belong on later pages.
         long pageAfter = JournalLine.isFull(lines, limit) ? lines.getFirst().logIndex() : after;
         call.json(new Responses.JournalPage(
                 found.index(),

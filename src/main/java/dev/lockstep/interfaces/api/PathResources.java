@@ -22,7 +22,8 @@ import java.util.Optional;
 /// Handles the requests that rename or copy files and directories, and that create or delete directories.
 record PathResources(Node node) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    /// If deleting a directory tree takes longer, the response asks the client to repeat the request.
+    /// The maximum time that one request spends deleting a directory tree. If the deletion takes longer, the
+    /// response asks the client to repeat the request.
     private static final Duration DELETES_FOR = Duration.ofSeconds(5);
 
     private PathEdits edits(ApiCall call) {

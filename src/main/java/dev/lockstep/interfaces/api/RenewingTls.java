@@ -13,7 +13,8 @@ final class RenewingTls extends SslContextFactory.Server {
     private static final Logger log = LoggerFactory.getLogger(RenewingTls.class);
 
     private HttpsConfig shown;
-    /// The last logged error about the certificate files, which is not logged again, or an empty string.
+    /// The last logged error about the certificate files, or an empty string. This field prevents the same error
+    /// from being logged repeatedly.
     private String problem = "";
 
     RenewingTls(HttpsConfig first) {

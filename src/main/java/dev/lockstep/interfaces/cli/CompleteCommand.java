@@ -143,7 +143,8 @@ final class CompleteCommand implements Callable<Integer> {
         String directory = typed.substring(0, typed.lastIndexOf('/') + 1);
         String start = typed.substring(directory.length());
         String top = PathResolver.find(directory, client);
-        // The node returns names in sorted order, so the listing starts just before the typed prefix.
+        // The node returns names in sorted order. Skip the earlier names by starting the listing just before
+        // the prefix that the user has typed.
         String after = start.length() < 2 ? "" : start.substring(0, start.offsetByCodePoints(start.length(), -1));
         Listing listing = client.get("/v1/list/" + PathArgument.encode(top) + "?consistency=local&limit=" + NAMES_MAX
                         + "&deleted=" + withDeleted

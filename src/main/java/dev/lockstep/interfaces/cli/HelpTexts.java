@@ -78,6 +78,8 @@ final class HelpTexts {
                 .collect(Collectors.joining());
     }
 
+    /// Customizes the help output. The program's help lists the commands by group. The help of each command ends
+    /// with examples instead of the exit statuses.
     static CommandLine addTo(CommandLine program) {
         program.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, _ -> "");
         program.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> groups());

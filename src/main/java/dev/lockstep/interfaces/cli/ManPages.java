@@ -42,6 +42,7 @@ final class ManPages {
 
     private ManPages() {}
 
+    /// Returns the man pages by file name. The overview page `lockstep.1` comes first.
     static Map<String, String> of(CommandLine program) {
         Map<String, String> pages = new LinkedHashMap<>();
         pages.put("lockstep.1", overview(program));
@@ -79,7 +80,8 @@ final class ManPages {
                 .toList();
     }
 
-    /// The header turns off hyphenation and justification, so that options and paths are not split across lines.
+    /// Returns the header of a page. The header turns off hyphenation and justification, so that options and
+    /// paths are not split across lines.
     private static String head(String name, String summary) {
         return ".TH %s 1 \"\" \"Lockstep %s\" \"Lockstep Manual\"\n.nh\n.ad l\n.SH NAME\n%s \\- %s\n"
                 .formatted(name.toUpperCase(Locale.ROOT), Build.VERSION, escaped(name), escaped(summary));
@@ -120,6 +122,7 @@ final class ManPages {
         return text(String.join(" ", command.usageMessage().description())) + "\n";
     }
 
+    /// Formats the arguments and options of a command. The options that many commands share come last.
     private static String arguments(CommandSpec command) {
         List<ArgSpec> all = new ArrayList<>(command.positionalParameters());
         command.options().stream()
@@ -140,7 +143,8 @@ final class ManPages {
         return value(argument);
     }
 
-    /// A picocli default label such as `<httpPort>` becomes `HTTP_PORT`.
+    /// Formats the placeholder for an argument's value. A picocli default label such as `<httpPort>` becomes
+    /// `HTTP_PORT`.
     private static String value(ArgSpec argument) {
         String label = argument.paramLabel();
         if (label.startsWith("<")) {
@@ -161,7 +165,8 @@ final class ManPages {
         return escaped(text).replaceAll("`([^`]*)`", "\\\\fB$1\\\\fR");
     }
 
-    /// Escapes a text so that roff prints it literally, and treats no line as a formatting request.
+    /// Escapes a text so that roff prints every character literally and does not treat any line as a formatting
+    /// request.
     private static String escaped(String text) {
         return text.replace("\\", "\\e")
                 .replace("-", "\\-")

@@ -12,7 +12,8 @@ import java.util.OptionalLong;
 
 /// The servers from which a mirror reads. All paths are relative to the mirrored directory.
 public interface MirrorSource {
-    /// Thrown if the requested changes or bytes are no longer available. The mirror then lists the directory again.
+    /// Thrown if the requested changes or bytes are no longer available. The mirror then lists the directory
+    /// again.
     final class Outdated extends IOException {
         public Outdated(String reason) {
             super(reason);

@@ -33,6 +33,7 @@ final class TreeUpdate {
         this.position = position;
     }
 
+    /// Returns the update to the server's current tree.
     static TreeUpdate ofListing(MirrorState state, MirrorSource source) throws IOException {
         TreeUpdate update = new TreeUpdate(state, state.position());
         update.vacated.add(RelativePath.ROOT);
@@ -139,6 +140,7 @@ final class TreeUpdate {
         return subtree;
     }
 
+    /// Returns the paths that exist only before the update.
     List<RelativePath> removed() {
         return vacated.stream()
                 .filter(top -> top.isRoot() || !isWithin(top.parent(), vacated))

@@ -259,7 +259,8 @@ final class UpdatePlan {
         operations.add(new PathOperation(path, new TreeMap<>(), Effect.REMOVE, Phase.REMOVALS, Revision.NONE));
     }
 
-    /// Returns false if an existing path leads to an entry with another name, for example in another case.
+    /// Returns false if an existing path leads to an entry with another name, as on a case-insensitive file
+    /// system.
     private boolean hasExactName(RelativePath path) throws IOException {
         MirrorEntry placed = state.entries().get(path);
         return (placed != null && placed.stamp() != MirrorEntry.UNVERIFIED)

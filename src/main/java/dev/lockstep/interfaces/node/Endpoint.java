@@ -22,7 +22,9 @@ record Endpoint(
         MemberAddresses addresses,
         NetworkLinks lines,
         FoundingAnswers answers) {
-    /// Opens the peer port. In a cluster that is not founded yet, waits indefinitely for the other founders.
+
+    /// Opens the peer port. If the cluster has not been founded yet, waits indefinitely for the other founding
+    /// nodes.
     static Endpoint open(ThisRun run) throws StartRefused, IOException, InterruptedException {
         NodeConfig config = run.config();
         LocalStore own = run.own();

@@ -60,11 +60,14 @@ public final class FolderCatchUp {
         if (reachedIndex.get() < wanted && await(replica.hasPlaced(wanted))) {
             reachedIndex.accumulateAndGet(wanted, Math::max);
         }
-        // While deletions are halted until an administrator decides, the node counts as caught up.
+        // If many files are missing from the folder, the node stops replicating deletions until an
+        // administrator decides whether to restore the files. The node is treated as caught up in the
+        // meantime.
         return reachedIndex.get() >= wanted || await(replica.status()).deletionsHalted() != null;
     }
 
-    /// A timeout also fails the future, so that the control loop drops the request.
+    /// Waits for an answer from the control loop. On a timeout, the future is completed with an exception, so
+    /// that the control loop drops the request.
     static <T> T await(CompletableFuture<T> request) {
         return request.orTimeout(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();

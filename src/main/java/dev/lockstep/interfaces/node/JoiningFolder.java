@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/// The folder of a node that is joining the cluster. It is complete when the cluster's files have been written
-/// to it, and the node has processed the files that it contained before the join.
+/// The folder of a node that is joining the cluster. The folder is complete when two conditions are met: the
+/// cluster's files have been written to the folder, and the node has processed the files that the folder
+/// contained before the join.
 ///
 /// @param precedence decides whether this node's files or the cluster's files win where they differ
 /// @param caughtUpIndex supplies the commit index at the time the node started; empty until the node has caught
-/// up
+///     up
+/// @param end records durably that the node has finished joining
 public record JoiningFolder(Precedence precedence, Supplier<OptionalLong> caughtUpIndex, FolderReplica replica, End end)
         implements Promotion.Newcomer {
     @FunctionalInterface

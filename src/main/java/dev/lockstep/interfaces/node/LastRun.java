@@ -57,7 +57,8 @@ public final class LastRun {
         this.powerLoss = powerLoss;
     }
 
-    /// Reads the run record of the previous run, and durably replaces it with a record for this run.
+    /// Reads the run record that the node's previous run left in the state directory, and durably replaces it
+    /// with a record for this run.
     static LastRun follow(NodeHome home, Machine machine, DurableFiles files, InstantSource clock) throws IOException {
         Optional<RunRecord> before = RunRecord.read(home.state());
         RunRecord now = RunRecord.begun(machine, UniqueMounts::of, home, before);
@@ -163,14 +164,16 @@ public final class LastRun {
         try {
             record.write(files, home.state());
         } catch (IOException failure) {
-            // This failure is harmless, because the node merely checks more files after a power loss.
+            // This failure is harmless. The state directory still has the time of the previous sync to disk,
+            // so the node merely checks more files after a power loss.
             log.atWarn()
                     .addKeyValue("cause", failure.toString())
                     .log("could not save the position of the last disk sync in the state directory");
         }
     }
 
-    /// Records that a disk may have lost writes, so that the next run checks every write since the last sync.
+    /// Records that a disk may have lost writes. The next run of the node then checks every write since the last
+    /// sync to disk.
     private synchronized void doubt() {
         record = record.doubted();
         try {
@@ -182,7 +185,8 @@ public final class LastRun {
         }
     }
 
-    /// Makes all writes durable and records a clean shutdown. The control loop must have stopped.
+    /// Makes all writes durable and records a clean shutdown. Call this after the control loop of the folder has
+    /// stopped.
     synchronized void end(FolderReplica replica) {
         if (!replica.isRecovered()) {
             return;

@@ -80,6 +80,8 @@ final class LegacyIndex {
         return isOld[0];
     }
 
+    /// Converts all records of the old index and adds them to the new index.
+    ///
     /// @param folder provides the group of each file, which the old records do not contain
     static void copy(IndexStore from, FolderRoot folder, FolderIndex to) {
         LegacyIndex old = new LegacyIndex(from, folder);
@@ -96,6 +98,8 @@ final class LegacyIndex {
         });
     }
 
+    /// Converts one folder index record from the old format to the current format.
+    ///
     /// @return null if a parent directory has no record
     private @Nullable IndexRecord record(Held held) {
         Directory parent = directory(held.parent());
@@ -122,7 +126,8 @@ final class LegacyIndex {
         if (directories.containsKey(id)) {
             return directories.get(id);
         }
-        // After a power loss, the parent directories can form a cycle. Caching null first stops the recursion.
+        // After a power loss, the old index can contain a cycle of parent directories. Caching null first stops
+        // the recursion in that case.
         directories.put(id, null);
         byte[] value = store.get(ByteBuffer.allocate(1 + Long.BYTES)
                 .put(BY_ENTRY)

@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts the background loops of a node. At shutdown, closes the loops and all other components in reverse order.
+/// Starts the background loops of a node. At shutdown, closes the loops and all other components in reverse
+/// order.
 final class Lifecycle implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Lifecycle.class);
 

@@ -31,6 +31,7 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
     /// @param listed watches the machines that `lockstep up --with` has listed
     record Running(Promotion promotion, ListedMachines listed) {}
 
+    /// Starts the tasks.
     Running begin(Replication replication, HolderSurvey holders) throws IOException {
         NodeConfig config = run.config();
         Lifecycle life = run.life();
@@ -38,7 +39,8 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
         Member self = endpoint.self();
         if (config.hasKeys()) {
             config.secret().flatMap(Secret::problem).ifPresent(problem -> life.tell("warning: " + problem));
-            // A reader announces its address only to the voters, from which the other readers learn it.
+            // A reader (a non-voting member) announces its address only to the voters. The other readers learn
+            // the address from the voters.
             Members members = agreement.members();
             PeerQuestions questions =
                     new PeerQuestions(self, endpoint.port(), members::servers, members::allUntilRemoved);

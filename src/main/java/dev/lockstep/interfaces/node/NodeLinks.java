@@ -33,7 +33,8 @@ public record NodeLinks(
         return survey.round();
     }
 
-    /// The send rate limit applies only to remote (high-latency) peers.
+    /// Answers a peer's request for file contents. The send rate limit applies only to remote (high-latency)
+    /// peers.
     Bytes serveContent(Caller caller, String method, Bytes request) throws IOException {
         boolean isLimited = lines.sending().isSet()
                 && members.all().stream()
@@ -42,6 +43,7 @@ public record NodeLinks(
         return isLimited ? transfer.serveFar(method, request) : transfer.serve(method, request);
     }
 
+    /// Returns the number of bytes that were fetched from peers; see [Transfer#fetchedBytes].
     public long fetchedBytes() {
         return transfer.fetchedBytes();
     }

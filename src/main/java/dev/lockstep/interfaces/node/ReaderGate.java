@@ -15,7 +15,8 @@ import java.util.concurrent.CompletableFuture;
 /// (a read-only member) reverts local changes, and may only propose the history records for these reverted
 /// changes.
 record ReaderGate(JoinTerms terms, NodeId node, Consensus consensus) {
-    /// Returns a failed future if this node may not propose the command.
+    /// Forwards a command to [Consensus#propose], or returns a failed future if this node may not propose the
+    /// command.
     CompletableFuture<Long> propose(Bytes command) {
         return terms.refusal(node)
                 .filter(_ -> terms.isWitness() || !changesNoEntry(command))

@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
 final class SelfCheckRunner implements AutoCloseable {
     private static final String FILE = "check";
     private static final int BUFFER_BYTES = 1 << 16;
-    /// The self-check treats the node as busy if more changes than this are in progress.
+    /// The self-check treats the node as busy if more than this number of changes are in progress. A smaller
+    /// number is normal load.
     private static final int BUSY_MIN = 100;
     private static final long ASK_EVERY_NANOS = Duration.ofSeconds(5).toNanos();
     private static final Duration AFTER_FAILURE = Duration.ofMinutes(1);

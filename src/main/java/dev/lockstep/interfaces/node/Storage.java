@@ -20,7 +20,9 @@ import java.util.Optional;
 
 /// Everything that a node stores on disk, except for its Raft log.
 record Storage(FolderStores stores, NativeFolderRoot folder, StagingDirectory staging, MarkerKeeper keeper) {
-    /// Opens the stores, and removes the files that the previous run left incomplete.
+
+    /// Opens the folder, the catalog, the folder index and the stored file contents, and removes the files that
+    /// the previous run left incomplete.
     static Storage open(ThisRun run, Identity identity) throws StartRefused, IOException {
         NodeConfig config = run.config();
         StateDirectory directory = run.directory();

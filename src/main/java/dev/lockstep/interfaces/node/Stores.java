@@ -71,7 +71,8 @@ record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<Strin
             LegacyIndex.copy(old, folder, index);
         }
         store.flush();
-        // Renaming comes first, because the next start would convert an index that a crash left partly deleted.
+        // The old index is renamed before it is deleted. Otherwise a crash could leave a partly deleted index,
+        // which the next start would convert.
         DurableFiles.removeTree(aside(path));
         Files.move(first, aside(path), StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.removeTree(aside(path));

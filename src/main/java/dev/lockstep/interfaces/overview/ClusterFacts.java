@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 /// @param nowMillis the current time in milliseconds since 1970
 /// @param folder the path of the folder on that member
 /// @param fileBytes the total size of all files
+/// @param conflicts the number of conflict copies
 /// @param burstChanges the number of changes since all nodes were last idle
 /// @param misfits one sentence for each member whose Lockstep version is incompatible with this node's version
 /// @param members all members, with the voters first
@@ -53,7 +54,8 @@ record ClusterFacts(
         return with(members.stream().map(MemberFacts::withoutReasons).toList());
     }
 
-    /// Returns a copy without the readers that do not respond, because a reader may be offline for weeks.
+    /// Returns a copy that omits the readers (non-voting members) that do not respond. It is normal for a reader
+    /// to be offline for weeks.
     ClusterFacts present() {
         return with(those(member -> member.isAnswering() || !isReader(member)));
     }
@@ -104,7 +106,8 @@ record ClusterFacts(
         return Math.max(0, answeringVoters() - majority());
     }
 
-    /// Returns the number of file versions, current and old, that fewer than a majority of the servers store.
+    /// Returns the number of file versions, current and old, that are stored on fewer than a majority of the
+    /// servers.
     long tooFewHolders() {
         return those(member -> member.votes() && member.isAnswering()).stream()
                 .mapToLong(member -> member.report().getFewHolders())
@@ -151,7 +154,8 @@ record ClusterFacts(
                 && (member.report().getAppliedIndex() < committed() || losesCalls);
     }
 
-    /// Returns the members that count as online, but did not answer the latest status request in time.
+    /// Returns the slow members. These members are considered online, but did not answer the latest status
+    /// request in time.
     List<MemberFacts> late() {
         // Compare the time of each member's report with the time of this node's own report. Comparing with
         // the current time would make all reports look late after this node has waited for one slow member.

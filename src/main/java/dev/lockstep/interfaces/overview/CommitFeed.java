@@ -39,7 +39,8 @@ final class CommitFeed {
     /// @param lastIndex the log index of the last commit that is included
     record Taken(long lastIndex, List<Happening> happenings) {}
 
-    /// Starts recording, and returns the log index of the last commit before the recording.
+    /// Starts recording, and returns the log index of the last commit that was applied before the recording
+    /// started.
     synchronized long turnOn() {
         touched.clear();
         isOn = true;

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param path the path of the file, or null if no receiving node knows the path
 /// @param bytes the size of the file
+/// @param from the name of the sending node
+/// @param to the progress of each receiving node
 public record LargeTransfer(@Nullable String path, long bytes, String from, List<Share> to) {
     static final int LISTED_MAX = 5;
 

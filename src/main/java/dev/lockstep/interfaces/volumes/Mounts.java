@@ -21,7 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// listed in the volume's replicated metadata file (its "record"), so that no other machine can remove the
 /// volume. Thread-safe.
 public final class Mounts {
-    /// A mount waits at least this long for the files of a volume, so that the other machines can respond.
+    /// The minimum timeout when a mount waits for the files of a volume. A shorter timeout could expire before
+    /// the other machines respond.
     private static final Duration GATHER_MIN = Duration.ofSeconds(2);
 
     private final Volumes volumes;

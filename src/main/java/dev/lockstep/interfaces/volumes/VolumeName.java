@@ -7,11 +7,13 @@ public record VolumeName(String text) implements Comparable<VolumeName> {
     /// The directory in the folder that contains all volumes.
     public static final String TOP = "volumes";
 
-    /// One component of a name. Its length is limited so that it is still a valid file name with `.json`.
+    /// The pattern for one component of a volume name. The limit of 240 characters ensures that the component
+    /// with the suffix `.json` is still a valid file name.
     private static final String PART = "[a-zA-Z0-9][a-zA-Z0-9_.-]{0,239}";
 
     private static final Pattern VALID = Pattern.compile(PART + "(/" + PART + ")?");
 
+    /// @throws IllegalArgumentException if the name is invalid; the message is one line for the user
     public VolumeName {
         if (!isValid(text)) {
             throw new IllegalArgumentException("invalid volume name " + text.replaceAll("\\p{Cntrl}", "?")

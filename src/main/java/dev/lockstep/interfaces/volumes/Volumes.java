@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
 /// record lists no mounts. In that state, the volume cannot be mounted. Any caller that finds a volume in this
 /// state completes the removal before it does anything else.
 public final class Volumes {
-    /// The Docker volume option and Kubernetes storage class parameter that asks for [#order].
+    /// The name of the option that makes a volume an ordered directory; see [#order]. Docker volume options and
+    /// Kubernetes storage class parameters use the same name.
     public static final String ORDERED = "ordered";
 
     private static final Duration GATHER_MAX = Duration.ofSeconds(30);
@@ -90,7 +91,8 @@ public final class Volumes {
         });
     }
 
-    /// Refuses nested volumes, because removing the outer volume would delete the inner one even if it is in use.
+    /// Refuses nested volumes. Removing the outer volume would also delete the inner volume, even if the inner
+    /// volume is in use.
     private void requireApart(VolumeName name, String remedy) throws IOException {
         for (Recorded other : records.all(Reading.AGREED)) {
             Volume volume = other.volume();
@@ -170,7 +172,8 @@ public final class Volumes {
                 .findFirst();
     }
 
-    /// Restores a removed volume with its files and labels. Does nothing if the volume has not been removed.
+    /// Restores a removed volume with its files and labels. Does nothing if the volume exists and has not been
+    /// removed.
     public void restore(VolumeName name) throws IOException {
         VolumeRecords.repeat(name, () -> {
             Recorded read = records.read(name, Reading.AGREED).orElseThrow(() -> VolumeRefused.unknown(name));

@@ -48,7 +48,9 @@ record Appends(FolderIndex index, Observation observation, ContentStore contents
     /// become visible atomically.
     private static final int FIRST_BYTES_MAX = 4096;
 
-    /// Appends the next part of a revision. Returns null if the file has to be replaced instead.
+    /// Appends the next part of a revision to the file.
+    ///
+    /// @return null if the file has to be replaced instead
     @Nullable
     StepResult run(Item item, IndexRecord record, Entry by, Location at) throws IOException {
         if (!(item.content() instanceof Content.File from)

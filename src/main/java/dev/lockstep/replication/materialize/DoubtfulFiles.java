@@ -58,12 +58,16 @@ public final class DoubtfulFiles {
     private final Consumer<RelativePath> compare;
     private final Deque<Watched> unread = new ArrayDeque<>();
     private final Deque<Watched> watched = new ArrayDeque<>();
-    /// The files whose stat data has changed, each with a future that completes when the file has been read again.
+    /// The files whose stat data has changed, each with a future that completes when the file has been read
+    /// again.
     private final Map<Displaced, CompletableFuture<Void>> awaited = new HashMap<>();
     private int reads;
     private long nextNanos;
 
-    /// A file that was moved out of the folder, with the content and the path that it had there.
+    /// A file that was moved out of the folder.
+    ///
+    /// @param content the content that the file had in the folder
+    /// @param path the path that the file had in the folder
     public record Displaced(Location file, Content.File content, EntryId entry, RelativePath path) {}
 
     /// A file that was moved out of the folder, and is watched in case a program still writes to it.
@@ -101,8 +105,9 @@ public final class DoubtfulFiles {
         readNext();
     }
 
-    /// Adds a verified file that the previous run left in the staging directory to the history. If a program may
-    /// still write to the file, the file is also watched.
+    /// Adds a leftover file to the history. A leftover file is one that the previous run of the node left in the
+    /// staging directory. If a program may still write to the file, the file is also watched for changes. The
+    /// caller has verified the file's content.
     public void addLeftover(Displaced displaced, Stamp stamp) throws IOException {
         boolean isClosed;
         try (ReadLease lease = new ReadLease(displaced.file(), displaced.content())) {
@@ -141,6 +146,7 @@ public final class DoubtfulFiles {
         return CompletableFuture.allOf(awaited.values().toArray(CompletableFuture<?>[]::new));
     }
 
+    /// Returns the nanoseconds until [#step] has work to do, or [Long#MAX_VALUE] if no file is watched.
     public long restNanos() {
         return watched.isEmpty() ? Long.MAX_VALUE : Math.clamp(nextNanos - clock.getAsLong(), 0, EVERY_NANOS);
     }
@@ -195,6 +201,8 @@ public final class DoubtfulFiles {
         }
     }
 
+    /// Checks whether a program has written to a file since the file was moved out of the folder. If the file is
+    /// unchanged and no more writes are expected, removes the file from the staging directory.
     private void compare(Watched one, boolean isLast) {
         Displaced displaced = one.displaced();
         boolean isOver = isLast || clock.getAsLong() - one.untilNanos() >= 0;

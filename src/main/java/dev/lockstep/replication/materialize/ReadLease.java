@@ -36,6 +36,7 @@ final class ReadLease implements AutoCloseable {
         isBusy = file != null && !tryLease(file);
     }
 
+    /// The state of a file that was moved out of the folder.
     enum State {
         AS_EXPECTED,
         /// No program has the file open for writing, but the file is too large to verify immediately.

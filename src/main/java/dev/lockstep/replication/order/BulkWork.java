@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// A directory with many changes below it is busy, unless most of the latest ones are in a subdirectory that has many
 /// changes itself. A copy to `site/releases` therefore makes neither `site` nor `site/uploads` busy.
 public final class BulkWork {
+    /// The number of changes that counts as bulk work.
     public static final int CHANGES_MIN = 1024;
 
     /// A directory is examined this many times for each [#CHANGES_MIN] changes.

@@ -122,7 +122,8 @@ public enum HoldReason {
 
     /// Describes whether later changes have to wait for a change that is held back.
     enum Effect {
-        /// The delay normally ends by itself. Later changes wait for the delayed change as [OrderRules] specifies.
+        /// The delay normally ends by itself. Later changes wait for the delayed change as [OrderRules]
+        /// specifies.
         DELAYS,
         /// The change may be blocked until a person fixes a problem. Only two kinds of later changes wait for
         /// the blocked change: symlinks that point to it, and changes in the same ordered directory.
@@ -170,6 +171,8 @@ public enum HoldReason {
         return this == UNREAD || this == COPYING || this == FETCHING;
     }
 
+    /// Returns whether later changes in the same ordered directory wait for a change that is held back for this
+    /// reason.
     public boolean holdsOthers() {
         return effect != Effect.NONE;
     }

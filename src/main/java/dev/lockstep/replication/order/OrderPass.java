@@ -54,6 +54,8 @@ public final class OrderPass<K> {
             return change;
         }
 
+        /// Returns the batch that the change belongs to, or empty if it belongs to none. All changes of one
+        /// batch return the same object.
         public Optional<Batch> batch() {
             return Optional.ofNullable(batch);
         }
@@ -225,6 +227,8 @@ public final class OrderPass<K> {
         retryAt = retryAt.isPresent() && retryAt.getAsLong() - nanos <= 0 ? retryAt : OptionalLong.of(nanos);
     }
 
+    /// Returns the earliest time at which a change that [#decide] has held back should be checked again. Returns
+    /// empty if no timer is needed.
     public OptionalLong retryAt() {
         return retryAt;
     }

@@ -27,7 +27,7 @@ import java.util.OptionalLong;
 /// discards it. A local change stays in the folder, a committed change stays in the backlog, and both are checked
 /// again later.
 ///
-/// [OrderPass] calls this class for each change in order. docs/open-files.md describes the same rules for users.
+/// [OrderPass] calls this class for each change in order. docs/order.md describes the same rules for users.
 public final class OrderRules {
     /// How long a file waits for earlier files before it overtakes them. A new file waits longer for files in or
     /// below its own directory, because the new file may be a marker such as `DONE` that declares those files
@@ -48,6 +48,8 @@ public final class OrderRules {
 
     /// Decides whether one change may proceed. The change is held back if it has a problem of its own, or if it
     /// has to wait for an earlier change that is held back.
+    ///
+    /// @param earlier the earlier changes that are held back
     public static OrderVerdict decide(PendingChange<?> change, Predecessors earlier, long nowNanos) {
         Obstacle own = change.obstacle().orElse(null);
         // A change is often missing from the reconciliation plan only because it waits for an earlier change.

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <D> the type that identifies a directory in the queried tree
 public final class OrderedDirectories<D> {
+    /// The name of the file in the root of the folder that lists ordered directories.
     public static final Name FILE = Name.of(".lockstepordered");
 
     /// The scan and the catalog each have an instance. The third part caches the paths in the catalog.
@@ -78,6 +79,7 @@ public final class OrderedDirectories<D> {
         Optional<Child<D>> child(D directory, Name name);
     }
 
+    /// An entry of a directory.
     public record Child<D>(D id, boolean isDirectory) {}
 
     /// The parsed content of [#FILE]. The file has the syntax of the ignore rules, and the line `/` stands for
@@ -119,6 +121,8 @@ public final class OrderedDirectories<D> {
         }
     }
 
+    /// The cached result for one directory.
+    ///
     /// @param id empty if the directory does not exist in the tree
     /// @param isOptedOut whether a line with `!` matches the directory or a directory above it
     private record Known<D>(Optional<D> id, Optional<RelativePath> ordered, boolean isOptedOut) {}

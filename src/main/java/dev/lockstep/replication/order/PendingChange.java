@@ -12,6 +12,8 @@ import java.util.Optional;
 /// @param obstacle a problem that blocks the change regardless of other changes; empty if there is none
 public record PendingChange<K>(
         K subject, ChangeKind kind, Place place, Span span, Pace pace, Optional<Obstacle> obstacle) {
+
+    /// The kinds of changes that the ordering rules distinguish.
     public enum ChangeKind {
         /// A closed file under a name that was free before. It may be a marker file such as `DONE`, which
         /// announces that other files are complete.

@@ -443,6 +443,7 @@ final class ProposalSteps {
         return there == null ? EntryId.ROOT : there.id();
     }
 
+    /// Changes that are proposed together.
     private static final class Group {
         private final List<Step.ProposedChange> changes = new ArrayList<>();
         private int contentBytes;

@@ -119,6 +119,7 @@ public final class Reconciler {
             Set<EntryId> awaitingLater,
             Map<EntryId, List<Entry>> withoutParent,
             Map<EntryId, Optional<Entry>> entries) {
+        /// Returns this plan without the steps that change the folder.
         public Plan withoutWrites() {
             List<Step> others = steps.stream()
                     .filter(step ->
@@ -272,6 +273,8 @@ public final class Reconciler {
         }
     }
 
+    /// Adds the file and its catalog entry to `dirty`. For a missing directory, also adds the missing files below
+    /// the directory.
     private void add(Inode file) {
         IndexRecord record = trees.index().record(file);
         if (dirty.files().add(file) && record != null) {
@@ -376,6 +379,8 @@ public final class Reconciler {
         return !trees.isBelowUndecided(item.diskName());
     }
 
+    /// Returns the catalog entry that has the item's name and content. Returns null if there is no such entry, or
+    /// if a local file already belongs to the entry.
     private @Nullable Entry lackingAt(Item item) {
         Entry entry = trees.entryAt(item.diskName());
         return entry != null && isLacking(entry) && entry.content().equals(item.content()) ? entry : null;

@@ -44,8 +44,13 @@ final class LocalBarriers implements TurnTaker {
     private final List<Placing> placing = new ArrayList<>();
     private final List<Arriving> arriving = new ArrayList<>();
 
+    /// A caller that waits until the change hints up to a sequence number have been scanned.
     private record ScanWait(Subtree subtree, long sequence, CompletableFuture<Void> scanned) {}
 
+    /// A caller that waits until commits are written to the folder.
+    ///
+    /// @param entries the entries to wait for; an empty set means all entries
+    /// @param placed completes with the paths and error reasons of the entries that cannot be written
     private record Placing(long logIndex, Set<EntryId> entries, CompletableFuture<List<Problem>> placed) {}
 
     private static final class Waiting {
@@ -91,18 +96,31 @@ final class LocalBarriers implements TurnTaker {
         this.problems = problems;
     }
 
+    /// Starts waiting for the scans that have been requested so far.
     void addScan(Subtree subtree, CompletableFuture<Void> scanned) {
         scanWaits.add(new ScanWait(subtree, scans.lastSequence(), scanned));
     }
 
+    /// Starts waiting for the local changes in a subtree to be committed.
+    ///
+    /// @param passed completes with `result` when all reported changes are scanned, and the cluster has accepted
+    ///     or rejected each of them
     <T> void add(Subtree subtree, CompletableFuture<T> passed, Supplier<T> result) {
         waiting.add(new Waiting(subtree, scans.lastSequence(), passed, result));
     }
 
+    /// Starts waiting for the commits in a subtree to be written to the folder. The wait continues even if this
+    /// node currently cannot write a file.
+    ///
+    /// @param arrived completes once all commits up to `logIndex` in the subtree are in the folder
     void addArrival(Subtree subtree, long logIndex, CompletableFuture<Void> arrived) {
         arriving.add(new Arriving(subtree, logIndex, arrived));
     }
 
+    /// Starts waiting for commits to be written to the folder. Entries that this node cannot write are skipped.
+    ///
+    /// @param entries the entries to wait for; an empty set means all entries
+    /// @param placed completes once each commit up to `logIndex` is either in the folder or cannot be written
     void addPlaced(long logIndex, Set<EntryId> entries, CompletableFuture<List<Problem>> placed) {
         entries.forEach(backlog::load);
         placing.add(new Placing(logIndex, entries, placed));
@@ -204,6 +222,8 @@ final class LocalBarriers implements TurnTaker {
                 .toList();
     }
 
+    /// Returns whether `lockstep sync` does not have to wait for the file. That is the case if the file has no
+    /// uncommitted change, or if replication of the change is halted.
     private boolean needsNoWait(Inode file) {
         return isHalted(file)
                 || !(observation.isDiffering(file) || backlog.outgoing().contains(file));

@@ -29,6 +29,8 @@ final class MissingRecordRemoval {
         this.missing = observation.missing();
     }
 
+    /// Removes the next batch of index records.
+    ///
     /// @return whether this method has to be called again
     boolean step() {
         for (int i = 0; i < observation.bounds().filesMax() / 2; i++) {

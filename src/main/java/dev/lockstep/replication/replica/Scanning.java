@@ -234,6 +234,8 @@ final class Scanning implements TurnTaker {
     }
 
     /// Scans the changed paths in the subtree immediately, without waiting for their debounce delay.
+    ///
+    /// @param rescan whether to scan the whole folder as well
     void hurry(Subtree subtree, boolean rescan) {
         if (rescan) {
             scans.folder();

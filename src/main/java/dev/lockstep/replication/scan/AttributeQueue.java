@@ -83,7 +83,8 @@ final class AttributeQueue {
         }
     }
 
-    /// Returns a lower bound of the sequence numbers in the subtree, or [Long#MAX_VALUE] if it has no queued path.
+    /// Returns a lower bound of the sequence numbers in the subtree, or [Long#MAX_VALUE] if it has no queued
+    /// path.
     long oldestSequence(Subtree subtree) {
         return size() > 0 && (top.startsWith(subtree.top()) || subtree.top().startsWith(top))
                 ? oldestSequence

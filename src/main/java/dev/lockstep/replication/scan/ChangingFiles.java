@@ -227,6 +227,7 @@ public final class ChangingFiles {
         return listed.containsKey(path);
     }
 
+    /// Returns the files that change faster than they can be read, sorted by path.
     public List<Problem> all() {
         listed.values().removeIf(this::isOver);
         return listed.keySet().stream().map(path -> new Problem(path, REASON)).toList();
@@ -244,6 +245,8 @@ public final class ChangingFiles {
         listed.remove(path);
     }
 
+    /// Returns whether the file's backoff can end. That is the case if a newer version is committed, or if the
+    /// file matches the folder index again.
     private boolean isOver(Attempts file) {
         return !folder.undecided().contains(file.inode)
                 && !(folder.observation().isDiffering(file.inode)

@@ -266,6 +266,7 @@ public final class CloseOrder {
         }
     }
 
+    /// Records that a program has written to a file, and has not closed it.
     void modified(RelativePath path, long sequence) {
         Completion position = isListing() && isOrdered(path)
                 ? position(path, sequence)
@@ -314,6 +315,7 @@ public final class CloseOrder {
         progress.expectFiles(clock.getAsLong());
     }
 
+    /// Records the start of a full scan. The scan may find deletions that no inotify event has reported.
     void scanBegins(long sequence) {
         names.scanBegins(Completion.ofEvent(eventTimeNanos, sequence));
     }
@@ -724,8 +726,10 @@ public final class CloseOrder {
         uncertain.add(file);
     }
 
-    /// Requests a drain (see [EventDrains]), because a scan can see a change before its event has been read.
-    /// Returns the number to pass to [#isDrained].
+    /// Requests a flush (a *drain*) of the kernel's inotify queue. A scan can see a change before its event has
+    /// been read. After the flush, the events of all changes seen so far have arrived.
+    ///
+    /// @return the number of that drain, to pass to [#isDrained]
     public long drainSoon() {
         promisedDrain = drains.next();
         long promised = promisedDrain;
@@ -798,6 +802,8 @@ public final class CloseOrder {
         }
     }
 
+    /// Updates a closed file from its latest scan result, and returns whether the file still has an uncommitted
+    /// change.
     private boolean refresh(ClosedFile file) {
         Item item = file.item == null ? null : observation.item(file.item.inode());
         if (item == null

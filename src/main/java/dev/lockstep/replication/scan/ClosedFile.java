@@ -15,6 +15,7 @@ public final class ClosedFile {
     Completion first;
     Completion closing;
 
+    /// The observed file; null until the path has been scanned.
     @Nullable
     Item item;
 
@@ -25,7 +26,8 @@ public final class ClosedFile {
     /// finished, the events of all earlier changes have arrived. See [EventDrains].
     long drain;
 
-    /// The value of [#horizon()], or [Long#MAX_VALUE] until the flush with the number `drain` has finished.
+    /// The highest sequence number that the event of an earlier change can have (see [#horizon()]). The value is
+    /// [Long#MAX_VALUE] until the inotify queue flush with the number `drain` has finished.
     long horizon = Long.MAX_VALUE;
 
     /// Whether the file got its name from a rename or link(2), and therefore counts as closed.

@@ -56,6 +56,8 @@ final class DirectoryRenames {
         }
     }
 
+    /// Flushes the kernel's inotify queue from time to time, and forgets the recent scans that can no longer have
+    /// raced with a rename.
     void step() {
         if (restNanos() == 0) {
             requestedNanos = clock.getAsLong();
@@ -71,6 +73,8 @@ final class DirectoryRenames {
         recent.forgetBefore(handledNanos, clock.getAsLong());
     }
 
+    /// Returns the nanoseconds until the inotify queue has to be flushed again, or [Long#MAX_VALUE] if no flush
+    /// is needed.
     long restNanos() {
         return drain == 0 && recent.isAnySince(handledNanos)
                 ? Math.max(0, requestedNanos + DRAIN_EVERY_NANOS - clock.getAsLong())

@@ -62,6 +62,8 @@ public final class DirtyPaths {
         }
     }
 
+    /// A path that is waiting for its scan.
+    ///
     /// @param sequence the sequence number of the oldest unprocessed change hint for the path
     record DirtyPath(RelativePath path, long sequence, long firstNanos, long dueNanos, Use use)
             implements LocalChange.Unscanned {
@@ -89,6 +91,8 @@ public final class DirtyPaths {
         }
     }
 
+    /// Schedules a scan for when the path has had no event for [#SETTLE_NANOS], but no later than
+    /// [#SETTLE_LONGEST_NANOS] after the first event.
     void whenSettled(RelativePath path, long sequence, long nowNanos, Use use) {
         DirtyPath before = byPath.get(path);
         long firstNanos = before == null ? nowNanos : before.firstNanos();
@@ -106,6 +110,9 @@ public final class DirtyPaths {
         }
     }
 
+    /// Schedules the scan of a new file that a program is still writing. The scan is due when the file is closed,
+    /// or after [#UNFINISHED_NANOS] without a write. At the latest, it is due [#UNFINISHED_LONGEST_NANOS] after
+    /// the file's first event.
     void whenFinished(DirtyPath file, long nowNanos) {
         // Round the time, so that writes in quick succession share one element of the priority queue.
         long stepNanos = nowNanos - Math.floorMod(nowNanos, SETTLE_LONGEST_NANOS);
@@ -197,6 +204,7 @@ public final class DirtyPaths {
         return due;
     }
 
+    /// Returns the nanoseconds until the next path is due for a scan, or [Long#MAX_VALUE] if no path is waiting.
     long untilDue(long nowNanos) {
         while (!byDue.isEmpty() && !byDue.peek().equals(byPath.get(byDue.peek().path()))) {
             byDue.poll();

@@ -17,6 +17,8 @@ public final class EventDrains {
     /// since the start. The value is [Long#MAX_VALUE] until the watcher has added the flushed events to `hints`.
     private long hintsToTake;
 
+    /// @param drain flushes the kernel's inotify queue, and returns a future that completes when all earlier
+    ///     changes have been added to `hints`
     public EventDrains(Hints hints, Supplier<CompletableFuture<Void>> drain, Executor loop) {
         this.hints = hints;
         this.drain = drain;
@@ -29,6 +31,7 @@ public final class EventDrains {
         return requested + 1;
     }
 
+    /// Starts a flush of the inotify queue, unless a flush is already in progress.
     void request() {
         if (taken < requested) {
             return;

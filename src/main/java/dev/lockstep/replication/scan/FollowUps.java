@@ -21,6 +21,9 @@ record FollowUps(
     private static final long UNSETTLED_RETRY_NANOS = 20_000_000;
     private static final long UNREADABLE_RETRY_NANOS = 5_000_000_000L;
 
+    /// Acts on the result of scanning one path: schedules another scan if necessary, and updates the reported
+    /// problems.
+    ///
     /// @param large the background read that preceded the scan; null if there was none
     void take(Walk.Visit visit, ScanResult result, LargeReads.@Nullable Finished large, long nowNanos) {
         RelativePath path = visit.path();

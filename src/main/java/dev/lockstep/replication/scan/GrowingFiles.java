@@ -30,6 +30,8 @@ final class GrowingFiles {
     private final Observation observation;
     private final SequencedMap<RelativePath, Rest> paused = new LinkedHashMap<>();
 
+    /// The pause before the next read of a file.
+    ///
     /// @param isAppended whether this node has appended to the file and has not verified the result yet
     private record Rest(Inode inode, long untilNanos, boolean isAppended) {}
 

@@ -22,12 +22,14 @@ public final class Hints {
 
     private static final int HINT_BYTES = 32;
 
-    /// A burst of changes is assumed if more than this many consecutive close events come from the same directory.
+    /// A burst of changes is assumed if more than this many consecutive close events come from the same
+    /// directory.
     private static final int RUN_MAX = 32;
 
     private final Queue<Hint> waiting = new ArrayDeque<>();
 
-    /// The queued request for a full scan while hints are being dropped; otherwise null.
+    /// When the queue overflows, hints are dropped and one request for a full scan is queued instead. This field
+    /// is that request, or null if no hints are being dropped.
     private @Nullable Hint everything;
 
     private RelativePath runDirectory = RelativePath.ROOT;
@@ -77,6 +79,7 @@ public final class Hints {
         return run <= RUN_MAX;
     }
 
+    /// Removes and returns up to `limit` hints, oldest first.
     public synchronized List<Hint> take(int limit) {
         List<Hint> some = new ArrayList<>();
         while (some.size() < limit && !waiting.isEmpty()) {

@@ -31,9 +31,13 @@ final class Listings {
 
     private record Reached(Walk.Visit visit, Inode inode) {}
 
+    /// The result of listing one directory.
+    ///
     /// @param listing empty if the directory cannot be read
     private record Listed(Reached directory, Optional<ListedNames> listing) {}
 
+    /// @param listed is called, on any thread, for each directory that a rescan lists. It is not called if an
+    ///     inotify event caused the listing.
     /// @param entered is called after each directory has been listed
     Listings(
             DirectoryLister lister,
@@ -66,6 +70,7 @@ final class Listings {
         }
     }
 
+    /// Lists the directories that have been collected so far, without waiting for a full batch.
     void flush() {
         if (!toList.isEmpty()) {
             listAll(Cause.SCAN);

@@ -34,7 +34,10 @@ final class MissingCount {
     private long count;
     private boolean isDone;
 
-    /// @param path null if the children are only counted, and are not checked on disk
+    /// A directory whose children are being visited.
+    ///
+    /// @param path the path of the directory if its children are being checked on disk; null if they are only
+    ///     being counted
     private record Level(
             Cursor<IndexRecord> children, @Nullable RelativePath path) {}
 

@@ -72,6 +72,7 @@ final class QueuedFiles {
         }
     }
 
+    /// Returns the branch of a directory, and creates it and its ancestors if necessary.
     private Branch branch(RelativePath directory) {
         Branch lowest = branches.computeIfAbsent(directory, _ -> new Branch());
         Branch branch = lowest;
@@ -108,6 +109,7 @@ final class QueuedFiles {
         return file;
     }
 
+    /// Returns all queued files, earliest first.
     NavigableSet<Queued> all() {
         return Collections.unmodifiableNavigableSet(inOrder);
     }

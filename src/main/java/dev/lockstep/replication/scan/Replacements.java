@@ -43,6 +43,8 @@ final class Replacements {
         return !moved.isEmpty();
     }
 
+    /// Returns the nanoseconds until the next check for a timeout, or [Long#MAX_VALUE] if no replacement
+    /// directory is expected.
     long restNanos(long nowNanos) {
         return moved.isEmpty() ? Long.MAX_VALUE : SUCCESSOR_NANOS - (nowNanos - sinceNanos) % SUCCESSOR_NANOS;
     }

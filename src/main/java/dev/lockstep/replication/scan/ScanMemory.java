@@ -118,6 +118,7 @@ public final class ScanMemory {
         return now != null && now.isSameInode(item.stamp());
     }
 
+    /// Returns the number of changes that have been returned to the queue so far.
     public long putBackCount() {
         return putBack;
     }

@@ -83,6 +83,7 @@ final class ScanQueue {
         return file == null ? blocked.get(path) : file;
     }
 
+    /// Adds a file to the queue, and replaces any earlier element for the same path.
     void put(Queued file) {
         remove(file.path());
         heap.add(file);
@@ -174,6 +175,7 @@ final class ScanQueue {
         return heap.filesBelow(directory) + spilled.filesBelow(directory);
     }
 
+    /// Returns whether any queued file was found by a rescan rather than through an inotify event.
     boolean hasScanned() {
         return heap.hasScanned() || spilled.hasScanned();
     }
@@ -225,6 +227,7 @@ final class ScanQueue {
         return oldest;
     }
 
+    /// See [QueuedFiles#outsideBulkCopy].
     List<Queued> outsideBulkCopy(int limit, Predicate<Queued> isQuiet) {
         return heap.outsideBulkCopy(
                 limit, file -> isQuiet.test(file) && spilled.filesIn(file.path().parent()) <= QueuedFiles.FEW);

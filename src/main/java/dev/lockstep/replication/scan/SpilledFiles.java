@@ -110,7 +110,9 @@ final class SpilledFiles {
         count(file, 1);
     }
 
-    /// Replaces a stored file by one with the same path and positions. Returns false if the path is not stored.
+    /// Replaces a stored file by one with the same path and positions.
+    ///
+    /// @return false if the path is not stored
     boolean update(Queued file) {
         Slot slot = slot(file.path());
         if (slot == null) {
@@ -134,6 +136,7 @@ final class SpilledFiles {
         return slot == null ? null : remove(slot);
     }
 
+    /// Removes and returns the earliest files.
     List<Queued> take(int limit) {
         return inOrder.after(null, limit).stream()
                 .map(one -> remove(one.getKey()))

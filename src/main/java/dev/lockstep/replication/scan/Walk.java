@@ -47,6 +47,8 @@ final class Walk {
     }
 
     private record Level(Visit directory, PendingNames children) {
+        /// Returns whether visiting the remaining children of this directory may lead to `top` or to a path
+        /// below `top`.
         boolean reaches(RelativePath top) {
             RelativePath path = directory.path();
             return path.startsWith(top)
@@ -56,6 +58,8 @@ final class Walk {
                                     top.ancestor(path.depth() + 1).name());
         }
 
+        /// Returns whether `top`, or one of its ancestors, is an unvisited child of this directory and was
+        /// listed as something other than a directory.
         boolean reachesAsFile(RelativePath top) {
             RelativePath path = directory.path();
             if (top.depth() <= path.depth() || !top.startsWith(path)) {
@@ -69,9 +73,12 @@ final class Walk {
     private final SequencedSet<Visit> subtrees = new LinkedHashSet<>();
     /// For each path, the latest element of `subtrees` that an event has caused.
     private final Map<RelativePath, Visit> latest = new HashMap<>();
+    /// The reasons (such as an event or a rescan) for which a scan of the whole folder is already queued in
+    /// `subtrees`.
     private final Set<Cause> queuedWhole = EnumSet.noneOf(Cause.class);
 
     private final Deque<Level> open = new ArrayDeque<>();
+    /// The directories that are currently being listed.
     private final List<Visit> listed = new ArrayList<>();
     /// The visits in `subtrees` and `listed` that events have caused, and those that rescans have caused.
     private final SequenceTree ofEvents = new SequenceTree();
@@ -79,6 +86,7 @@ final class Walk {
     private final SequenceTree ofScans = new SequenceTree();
     private int visitBytes;
 
+    /// Records that this node has created a directory and started to watch it while it was still empty.
     void made(RelativePath directory) {
         if (made.size() == MADE_MAX) {
             made.clear();
@@ -187,6 +195,8 @@ final class Walk {
                 directory.levels() == ALL_LEVELS ? ALL_LEVELS : 0);
     }
 
+    /// Returns the sequence number of the oldest change hint whose directory walk may still reach the subtree.
+    /// Returns [Long#MAX_VALUE] if no unfinished walk can reach the subtree.
     long oldestSequence(Subtree subtree) {
         return open.stream()
                 .filter(level -> level.reachesAsFile(subtree.top()))

@@ -34,6 +34,10 @@ record ContentQuestions(PeerLink link) {
         return answering;
     }
 
+    /// Asks the nodes a yes-or-no question about each file content. Returns, for each content, the nodes that
+    /// have answered yes.
+    ///
+    /// @param contents any number of contents; a long list is split over several calls
     Holders ask(
             String method, Collection<Digest> contents, Collection<NodeId> nodes, Function<NodeId, Duration> timeout) {
         List<Digest> asked = contents.stream().distinct().toList();
@@ -52,6 +56,8 @@ record ContentQuestions(PeerLink link) {
         return new Holders(agreeing, unreached);
     }
 
+    /// Sends one call to each node, adds the positive answers to `agreeing`, and returns the nodes that did not
+    /// respond.
     private Set<NodeId> ask(
             String method,
             List<Digest> asked,

@@ -49,12 +49,16 @@ final class DeltaFetch implements Pulls.Chunks, AutoCloseable {
         List<Chunk> chunks(long from) throws IOException;
     }
 
+    /// @param own the local file
+    /// @param sizeBytes the size of the file that is being downloaded
     DeltaFetch(OpenContent own, long sizeBytes, Wanted wanted) {
         this.own = own;
         this.sizeBytes = sizeBytes;
         this.wanted = wanted;
     }
 
+    /// The result of searching for one chunk.
+    ///
     /// @param own the bytes of the chunk, or null if the local file does not contain them
     record Found(int length, @Nullable Bytes own) {}
 

@@ -39,8 +39,13 @@ final class FetchQueue {
         return places;
     }
 
+    /// The priority of all requests for one file. Smaller files are fetched first. Among files of the same size,
+    /// the file that was queued first is fetched first.
     record Rank(long bytes, long number) {}
 
+    /// Returns the priority for a new download.
+    ///
+    /// @param bytes the total number of bytes that will be fetched for the content
     synchronized Rank rank(long bytes) {
         return new Rank(bytes, issued++);
     }

@@ -11,6 +11,7 @@ interface RangeSource extends AutoCloseable {
     /// @param length at most [Transfer#RANGE_BYTES]
     Answer ask(long offset, int length);
 
+    /// The answer to one request.
     @FunctionalInterface
     interface Answer {
         /// Waits for the bytes and returns them. The returned buffer is valid until the next answer is taken.

@@ -20,7 +20,10 @@ final class BurstDetector {
     private int deletions;
     private long resumedNanos;
 
-    /// Returns how long to pause after a read of this many events, or 0 if there is no burst.
+    /// Returns how long to pause before the next read, or 0 if there is no burst.
+    ///
+    /// @param read the number of events that the last read returned
+    /// @param hints the hints that were created from those events
     long pauseNanos(int read, List<Hint> hints, long nowNanos) {
         long gapNanos = nowNanos - resumedNanos;
         events = read + (gapNanos < PAUSE_NANOS / 2 ? Math.min(events, EVENTS) : 0);
@@ -33,6 +36,7 @@ final class BurstDetector {
         return events >= EVENTS ? PAUSE_NANOS : 0;
     }
 
+    /// Records that the pause has ended and the next read begins.
     void resumed(long nowNanos) {
         resumedNanos = nowNanos;
     }

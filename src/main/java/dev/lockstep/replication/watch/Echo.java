@@ -34,13 +34,17 @@ public final class Echo {
         return staged;
     }
 
-    /// Records that a file was renamed out of the staging directory, with the inotify cookie of that rename.
+    /// Records that a file was renamed out of the staging directory.
+    ///
+    /// @param rename the inotify cookie that connects the two events of the rename
     public void left(Name name, int rename) {
         if (isNewFile.test(name)) {
             cookie = OptionalInt.of(rename);
         }
     }
 
+    /// Returns whether a file with this name in the staging directory was removed from the folder by this node
+    /// itself. If so, the old path of the file does not have to be scanned.
     public boolean isRemoval(Name name) {
         return isRemovedFile.test(name);
     }

@@ -5,10 +5,13 @@ import dev.lockstep.base.model.RelativePath;
 /// A report that the folder may have changed. Hints can be redundant or get lost, so only a scan determines what
 /// has really changed.
 public sealed interface Hint {
+    /// A single path may have changed.
     record Dirty(RelativePath path, Cause cause) implements Hint {}
 
+    /// A path and everything below it may have changed.
     record DirtySubtree(RelativePath path) implements Hint {}
 
+    /// A file or directory was renamed within the folder.
     record Moved(RelativePath from, RelativePath to) implements Hint {}
 
     /// Events were lost although every directory was watched, for example because the kernel's queue overflowed.
@@ -40,6 +43,8 @@ public sealed interface Hint {
         MOVED_IN,
         MOVED_OUT;
 
+        /// Returns whether an event with this cause is redundant if the next event for the same path has the
+        /// cause `next`.
         private boolean isFollowedBy(Cause next) {
             return this == next
                     || ((this == CREATED || this == MODIFIED) && (next == MODIFIED || next == CLOSED))

@@ -23,6 +23,8 @@ public final class RecentPaths {
     /// The recent accesses with the time of their last occurrence, oldest first.
     private final SequencedMap<Look, Long> looks = new LinkedHashMap<>();
 
+    /// One access to a directory.
+    ///
     /// @param isDeep whether the access covered everything below the path, or only its direct children
     public record Look(RelativePath path, boolean isDeep) {}
 

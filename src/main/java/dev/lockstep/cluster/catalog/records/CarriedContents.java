@@ -36,7 +36,8 @@ final class CarriedContents {
         contents.putIfAbsent(digest, content);
     }
 
-    /// @return the number of the file's content, or 0 if the content is not embedded in the command
+    /// @return the position of the file's content among the embedded file contents, starting at 1, or 0 if the
+    ///     content is not embedded in the command
     int numberOf(Content.File file) {
         return numbers.isEmpty() ? 0 : numbers.getOrDefault(file.digest(), 0);
     }

@@ -18,7 +18,8 @@ public sealed interface Command {
     /// A node proposes changes.
     record Propose(Proposal proposal) implements Command {}
 
-    /// Permanently bans a node's state directory from the cluster. The node may rejoin with a new state directory.
+    /// Permanently bans a node's state directory from the cluster. The node may rejoin with a new state
+    /// directory.
     record PermitReplacement(NodeId node, StoreId old) implements Command {}
 
     /// Creates an invitation, which lets one new node join by presenting a secret.

@@ -38,7 +38,9 @@ public final class CommandCodec {
     /// The maximum size of a command that can be decoded. The limit for new commands in the log is lower, see
     /// [dev.lockstep.base.model.Limits#COMMAND_BYTES_MAX].
     public static final int COMMAND_BYTES_MAX = 4 << 20;
+    /// The maximum number of entries in one move.
     public static final int RELOCATIONS_MAX = 256;
+    /// The maximum number of components in a path.
     public static final int DEPTH_MAX = 2048;
 
     /// The newest log format that this version can read.

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 ///     taken away once the holder's lease must have ended
 public record HeldLock(
         long version, long token, String id, NodeId node, String user, long sinceMillis, boolean isChallenged) {
+    /// The maximum number of locks that are held at the same time.
     public static final int COUNT_MAX = 10_000;
 
     public static final int PATH_BYTES_MAX = 1_024;

@@ -20,7 +20,8 @@ public final class Keys {
     /// The key that stores the newest log format that any applied command has used.
     public static final Bytes FORMAT = Bytes.utf8("f");
     public static final byte INVITATION = 'i';
-    /// The key prefix of the records that hold the store id with which each node was admitted.
+    /// The key prefix of the admission records. Each record holds the id of the state directory with which a node
+    /// was admitted to the cluster.
     static final byte ADMITTED = 'j';
     public static final byte JOURNAL = 'n';
     static final byte OPERATIONS = 'o';
@@ -56,7 +57,8 @@ public final class Keys {
     /// The key prefix of the index that sorts old file versions by when they were replaced or deleted.
     public static final byte SUPERSEDED = 't';
 
-    /// The key prefix of the index, sorted by path, of the versions that exist only in the history.
+    /// The key prefix of an index that is sorted by path. The index lists the file versions that exist only in
+    /// the history, such as reverted local changes.
     public static final byte LOSER = 'u';
 
     public static final Bytes PEAKS = Bytes.utf8("g");
@@ -185,7 +187,8 @@ public final class Keys {
         return ofId(HISTORY, new EntryId(id.value() + 1));
     }
 
-    /// Extracts the entry id from a [#history] or [#superseded] key, both of which end with it and a revision.
+    /// Extracts the entry id from a [#history] or [#superseded] key. Both kinds end with an entry id and a
+    /// revision.
     public static EntryId historyEntry(Bytes key) {
         return new EntryId(key.buffer().getLong(key.size() - REVISION_BYTES - Long.BYTES));
     }

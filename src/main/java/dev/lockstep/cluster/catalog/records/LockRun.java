@@ -7,8 +7,7 @@ import dev.lockstep.base.wire.Wire;
 ///
 /// @param token the token of the lock under which the job ran
 /// @param clockMillis the time of the run on the clock of its node. No rule of the catalog depends on this time
-/// @param coveredIndex for a hook, the log index up to which the run has handled all changes, or the checksum of
-///     the findings that it has sent; otherwise 0
+/// @param coveredIndex for a hook, the log index up to which the run has handled all changes; otherwise 0
 public record LockRun(long token, long clockMillis, long coveredIndex) {
     /// The maximum number of records. A further record displaces the oldest one.
     public static final int COUNT_MAX = 10_000;

@@ -20,7 +20,8 @@ public record VoterRemoval(Stage stage, NodeId node, StoreId store, NodeId by, O
         /// The remaining servers are copying the file contents that would have too few copies without the leaving
         /// voter.
         PREPARING,
-        /// The voter's state directory is permanently banned from the cluster, as with [Command.PermitReplacement].
+        /// The voter's state directory is permanently banned from the cluster, as with
+        /// [Command.PermitReplacement].
         DECIDED,
         GIVEN_UP
     }
@@ -38,7 +39,8 @@ public record VoterRemoval(Stage stage, NodeId node, StoreId store, NodeId by, O
                         "removal", Wire.Removal.parser(), stored, one -> new Recorded(of(one), one.getLogIndex())));
     }
 
-    /// @return the writes to commit; none if a concurrent command has already replaced the removal record
+    /// @return the writes to commit, or an empty batch if a concurrent command has already replaced the removal
+    ///     record
     public static OrderedStore.Batch apply(OrderedStore.Records records, Command.StepRemoval step, long logIndex) {
         OrderedStore.Batch batch = new OrderedStore.Batch();
         VoterRemoval next = step.removal();

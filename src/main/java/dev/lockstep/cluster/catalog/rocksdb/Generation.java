@@ -61,6 +61,8 @@ final class Generation {
         unsynced = new WriteOptions();
     }
 
+    /// Opens a database that [#create] has created.
+    ///
     /// @throws IOException if the database is missing, damaged or in use, or if the disk fails
     static Generation open(Path directory, boolean isAfterPowerLoss) throws IOException {
         return new Generation(directory, false, isAfterPowerLoss);
@@ -151,7 +153,8 @@ final class Generation {
         return new PinnedReading(database.getSnapshot());
     }
 
-    /// Closes the database as soon as its last user has finished. Any later use throws an exception.
+    /// Closes the database as soon as its last user has finished. Any use of the closed database throws an
+    /// exception.
     void retire() {
         synchronized (this) {
             if (isRetired) {
@@ -218,7 +221,8 @@ final class Generation {
                 while (at.isValid() && visitor.visit(Bytes.wrap(at.key()), Bytes.wrap(at.value()))) {
                     at.next();
                 }
-                // The iterator stops silently at damaged data, unless its status is checked.
+                // The iterator stops silently at damaged data. Checking the status turns that error into an
+                // exception.
                 at.status();
             } catch (RocksDBException failed) {
                 throw new UncheckedIOException(failure("read", failed));

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 /// Each installed snapshot gets its own directory, called a *generation*. [Generations] tracks which one is
 /// current.
 public final class RocksStore implements OrderedStore {
+    /// The number of records per write batch while a snapshot is being loaded.
     private static final int LOAD_BATCH_RECORDS = 1000;
 
     private final Generations generations;

@@ -23,7 +23,8 @@ final class IdleSender extends LogAppenderBase {
         this.ownId = RaftPeerId.valueOf(follower.getId() + "-as-voter");
     }
 
-    /// Returns whether Ratis is creating two senders for this follower, which only a starting leader does.
+    /// Returns whether Ratis is creating two senders for this follower. This happens only while a newly elected
+    /// leader is starting up.
     static boolean isOneOfTwo(RaftServer.Division server, FollowerInfo follower) {
         return !server.getInfo().isLeaderReady()
                 && isListed(server.getRaftConf(), RaftPeerRole.FOLLOWER, follower)

@@ -24,7 +24,8 @@ import org.apache.ratis.server.RaftServer;
 ///
 /// @param method the name of the call that asks for the term
 record LeadershipProof(PeerCalls calls, RaftServer.Division division, String method, Duration timeout) {
-    /// Answers a leader that is checking its leadership with this node's current Raft term, in eight bytes.
+    /// Answers a leader that is checking its leadership. The answer is this node's current Raft term, encoded in
+    /// eight bytes.
     Bytes answer() {
         return Bytes.ofLong(division.getInfo().getCurrentTerm());
     }

@@ -38,10 +38,12 @@ final class ProposalOrder {
     /// least-recently-used order. Only the leader uses this field.
     private final Map<Long, Sequence> byStream = new LinkedHashMap<>(16, 0.75f, true);
 
-    /// An encoded proposal with its sequence number.
+    /// An encoded proposal with its sequence number. `stream` identifies the series of numbers, which restarts
+    /// after a failure or a change of leader.
     record Numbered(long stream, Frame frame) {}
 
-    /// Assigns the next sequence number, in the order of the calls, to a proposal that will be sent to the leader.
+    /// Assigns the next sequence number to a proposal that will be sent to the leader. The numbers follow the
+    /// order of the calls.
     synchronized Numbered number(Member to, Bytes command) {
         if (!to.equals(leader)) {
             leader = to;
@@ -54,7 +56,8 @@ final class ProposalOrder {
         return new Numbered(stream, Frame.of(command).within(proposal, Wire.NumberedProposal.COMMAND_FIELD_NUMBER));
     }
 
-    /// Restarts the numbering in a new stream, so that later proposals do not wait for the failed one.
+    /// Restarts the numbering of proposals in a new stream, so that later proposals do not wait for the failed
+    /// proposal.
     synchronized void failed(Numbered proposal) {
         if (proposal.stream() == stream) {
             begin();
@@ -114,6 +117,7 @@ final class ProposalOrder {
         return byStream.computeIfAbsent(ofStream, _ -> new Sequence());
     }
 
+    /// Tracks how far the leader has accepted one series of numbered proposals.
     private static final class Sequence {
         private final Map<Long, CompletableFuture<Void>> waiting = new HashMap<>();
         private long next;

@@ -31,7 +31,8 @@ public record RatisConfig(
     public static final long SNAPSHOT_TRIGGER_ENTRIES = 20_000;
     public static final long SNAPSHOT_BYTES_MIN = 64 << 20;
     public static final int SEGMENT_BYTES_MAX = HeapBudget.LOG_CACHE.bytes() / 3;
-    /// The default minimum election timeout. With a shorter one, busy nodes on small machines lose the leadership.
+    /// The default minimum election timeout. With a shorter timeout, nodes on small machines lose the leadership
+    /// under load.
     public static final int SILENCE_MILLIS = 500;
 
     public RatisConfig {

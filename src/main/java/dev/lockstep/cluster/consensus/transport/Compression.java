@@ -55,7 +55,8 @@ public final class Compression {
         return whole;
     }
 
-    /// @throws IOException if the bytes are not a compressed message, or expand to more than `bytesMax`
+    /// @throws IOException if the bytes are not a compressed message, or if the decompressed size exceeds
+    ///     `bytesMax`
     public static byte[] expand(byte[] whole, int bytesMax) throws IOException {
         if (whole.length > 0 && whole[0] == AS_IT_IS) {
             return Arrays.copyOfRange(whole, 1, whole.length);

@@ -28,7 +28,8 @@ public record Frame(List<Bytes> pieces) {
         return new Frame(List.of(bytes));
     }
 
-    /// Returns the encoded protobuf message `outer`, with this frame as the value of the field `fieldNumber`.
+    /// Embeds this frame in the protobuf message `outer`, as the value of the field `fieldNumber`, and returns
+    /// the encoded result.
     public Frame within(MessageLite outer, int fieldNumber) {
         Bytes head = Messages.encodeUpToValue(outer, fieldNumber, size());
         return new Frame(Stream.concat(Stream.of(head), pieces.stream()).toList());

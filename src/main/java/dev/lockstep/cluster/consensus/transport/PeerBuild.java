@@ -39,7 +39,8 @@ public record PeerBuild(int protocol, int oldest, String node, String version) {
         }
     }
 
-    /// @return a sentence, the same on both nodes, that says which to upgrade; empty if the versions are compatible
+    /// @return a sentence that says which node to upgrade, or empty if the versions are compatible. Both nodes
+    ///     produce the same sentence
     Optional<String> misfit(PeerBuild other) {
         if (other.protocol < oldest) {
             return Optional.of(other.tooOldMessage(this));

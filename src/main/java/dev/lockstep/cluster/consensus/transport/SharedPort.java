@@ -20,7 +20,8 @@ final class SharedPort extends NioServerSocketChannel {
 
     private final Consumer<SocketChannel> marked;
 
-    /// @param marked receives the connections that began with [#MARK], in non-blocking mode, on a gRPC thread
+    /// @param marked receives the connections that began with [#MARK], in non-blocking mode. The consumer is
+    ///     called on a gRPC thread
     SharedPort(Consumer<SocketChannel> marked) {
         this.marked = marked;
     }
@@ -97,7 +98,8 @@ final class SharedPort extends NioServerSocketChannel {
             hand();
         }
 
-        /// Passes the socket to the handler for raw streams, once the selector's next operation has released it.
+        /// Passes the socket to the handler for raw streams. This has to wait until the NIO selector has released
+        /// the socket during its next select operation.
         private void hand() {
             SocketChannel socket = javaChannel();
             if (socket.isRegistered()) {

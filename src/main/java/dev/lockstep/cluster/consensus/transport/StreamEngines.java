@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 /// loaded when the first stream is opened. If loading fails, for example because the temporary directory is
 /// mounted `noexec`, the engines of the JDK are used. Thread-safe.
 final class StreamEngines implements AutoCloseable {
-    /// The maximum number of simultaneous streams with buffers of 0.5 MB. Further streams get 80 KB.
+    /// The maximum number of simultaneous streams with large buffers, which take 0.5 MB per stream. Further
+    /// streams get 80 KB.
     static final int LARGE_STREAMS_MAX = 16;
 
     private static final int LARGE_BUFFER_RECORDS = 16;
@@ -82,7 +83,8 @@ final class StreamEngines implements AutoCloseable {
         return withBuffers(engine);
     }
 
-    /// @param store the id of the called node's state directory, a digest of the key that the node has to present
+    /// @param store the id of the called node's state directory. The id is a digest of the key that the node has
+    ///     to present
     synchronized Tls calling(String store, int port) throws IOException {
         if (isNative.getAsBoolean()) {
             return withBuffers(contexts().calling().newEngine(UnpooledByteBufAllocator.DEFAULT, store, port));

@@ -259,7 +259,8 @@ public final class Bootstrap {
 
     // --- answering other machines ---
 
-    /// Answers a caller that has proved its knowledge of the shared secret; see [SecretCalls.Answers].
+    /// Answers a call from a machine that has proved its knowledge of the shared secret. See
+    /// [SecretCalls.Answers].
     synchronized Bytes answer(StoreId caller, String method, Bytes request) throws IOException {
         return switch (method) {
             case SecretCalls.MEET -> Messages.encode(introduction());

@@ -73,10 +73,11 @@ public final class Founding {
         }
     }
 
-    /// Queries every peer once, and then joins their cluster, founds a cluster, or has to wait.
+    /// Queries every peer once. Depending on their answers, this node joins their cluster, founds a cluster, or
+    /// has to wait.
     ///
     /// @return the identity of this node, or empty if this node has to wait for other nodes. In that case, the
-    /// names of those nodes have been printed
+    ///     names of those nodes have been printed
     public Optional<Identity> attempt() throws IOException, StartRefused, InterruptedException {
         Map<NodeId, PeerHello> peers = askAll();
         Optional<Identity> known = own.identity();

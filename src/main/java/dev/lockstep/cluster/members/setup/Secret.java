@@ -40,12 +40,14 @@ public record Secret(Path file) {
         var _ = secrets();
     }
 
-    /// A member whose file contains only comments runs, but does not admit any machine.
+    /// Returns whether the file contains only comments. A member with such a file runs, but does not admit any
+    /// machine.
     public boolean hasOnlyComments() throws IOException {
         return read().hasOnlyComments();
     }
 
-    /// Returns why a member with this file cannot admit machines, or empty if the file has a usable secret.
+    /// Returns the reason why a member with this file cannot admit machines, or empty if the file has a usable
+    /// secret.
     public Optional<String> problem() {
         try {
             require();
@@ -69,9 +71,10 @@ public record Secret(Path file) {
         return Messages.encode(proven.build());
     }
 
-    /// Verifies the proofs of a received message, and returns the message without them.
+    /// Verifies the proofs of a received message.
     ///
     /// @param sender the sender, as authenticated by the connection
+    /// @return the message without its proofs
     /// @throws PeerCalls.Refused if the sender knows none of the secrets
     Bytes check(Bytes received, StoreId sender, StoreId receiver) throws IOException {
         Wire.Proven proven = Messages.decode(Wire.Proven.parser(), received);

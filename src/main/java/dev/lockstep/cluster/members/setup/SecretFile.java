@@ -15,7 +15,8 @@ final class SecretFile {
     private static final Pattern COMMENT_START = Pattern.compile("#|;|//");
     private static final Pattern SPACE = Pattern.compile("(?U)\\s");
     private static final Pattern TRAILING_COMMENT = Pattern.compile("\\s(#|;|//)");
-    /// Matches prose: three consecutive words, or a comment without spaces such as `#managed-by-puppet`.
+    /// Matches text that looks like prose: three consecutive words, or a comment without spaces such as
+    /// `#managed-by-puppet`.
     private static final Pattern PROSE =
             Pattern.compile("\\p{L}{2}[,:;.]?\\s+\\p{L}++[,:;.]?\\s+\\p{L}{2}|^(#|;|//)[\\p{L}\\p{Punct}]*+$");
 

@@ -12,7 +12,10 @@ import java.util.List;
 /// @param sum a checksum that is only used to compare chunks; the whole content is verified by its digest
 public record Chunk(int length, long sum) {
     public static final int LENGTH_MAX = 1 << 20;
-    /// Splits about `limit` bytes into chunks, beginning at the offset `from`.
+    /// Splits a byte range of a file into chunks.
+    ///
+    /// @param from the offset of the first chunk
+    /// @param limit the approximate number of bytes to split
     public static List<Chunk> cut(OpenContent content, long from, long limit) throws IOException {
         Chunker chunker = new Chunker();
         long to = Math.min(content.sizeBytes(), from + limit + LENGTH_MAX);

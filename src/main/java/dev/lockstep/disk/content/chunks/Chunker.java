@@ -73,6 +73,8 @@ final class Chunker {
         hash = 0;
     }
 
+    /// Returns the chunks found so far.
+    ///
     /// @param isAtEnd whether the content ends here; if not, the unfinished last chunk is left out
     List<Chunk> chunks(boolean isAtEnd) {
         if (isAtEnd && length > 0) {
@@ -81,6 +83,7 @@ final class Chunker {
         return chunks;
     }
 
+    /// Computes the checksum [Chunk#sum] for the bytes of one chunk.
     static long sum(Bytes chunk) {
         Chunker whole = new Chunker();
         whole.add(chunk.unsafeArray(), 0, chunk.size());

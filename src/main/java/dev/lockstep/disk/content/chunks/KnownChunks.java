@@ -23,7 +23,8 @@ public final class KnownChunks {
 
     private final SequencedMap<Digest, List<Chunk>> lists = new LinkedHashMap<>();
 
-    /// Accepts the bytes of one file sequentially, and splits them into chunks on another thread. Not thread-safe.
+    /// Accepts the bytes of one file sequentially, and splits them into chunks on another thread. Not
+    /// thread-safe.
     public final class Cutting {
         private final Chunker chunker = new Chunker();
         private ByteBuffer filling = ByteBuffer.allocate(BLOCK_BYTES);
@@ -48,6 +49,9 @@ public final class KnownChunks {
             });
         }
 
+        /// Finishes the chunk list and adds it to the cache.
+        ///
+        /// @param digest the digest of the whole file
         public void end(Digest digest) {
             handOver();
             var _ = cut.join();
@@ -55,7 +59,8 @@ public final class KnownChunks {
         }
     }
 
-    /// Returns empty if the size is outside the cached range. Such a file is split only when a peer asks.
+    /// Starts to split a file into chunks. Returns an empty result if the file size is outside the cached range.
+    /// Such a file is split only when a peer asks for its chunks.
     public Optional<Cutting> begin(long sizeBytes) {
         return sizeBytes < BYTES_MIN || sizeBytes > BYTES_MAX ? Optional.empty() : Optional.of(new Cutting());
     }

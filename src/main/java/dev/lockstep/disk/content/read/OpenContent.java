@@ -25,12 +25,14 @@ public interface OpenContent extends AutoCloseable {
     /// @throws IOException if the file no longer holds this content
     void read(ByteBuffer target, long offset) throws IOException;
 
+    /// Receives the bytes of a file sequentially.
     @FunctionalInterface
     interface Sink {
         void write(ByteBuffer bytes) throws IOException;
     }
 
-    /// Passes a range of the content, from `from` (inclusive) to `to` (exclusive), to the sink.
+    /// Passes the bytes from `from` (inclusive) to `to` (exclusive) to the sink. The range must be within the
+    /// content.
     default void read(long from, long to, Sink sink) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(to - from, 1, COMPARE_BYTES));
         for (long at = from; at < to; at += buffer.capacity()) {
@@ -39,6 +41,8 @@ public interface OpenContent extends AutoCloseable {
         }
     }
 
+    /// Returns whether this file data begins with the bytes of `other`. To find out, this method hashes as many
+    /// bytes as `other` has.
     default boolean beginsWith(Content.File other) throws IOException {
         if (other.sizeBytes() > sizeBytes()) {
             return false;

@@ -8,6 +8,7 @@ import java.io.IOException;
 /// @param files the number of files that can be created; [Long#MAX_VALUE] if the file system has no limit
 /// @param diskBytes the size of the disk
 public record AvailableSpace(long bytes, long files, long diskBytes) {
+    /// Frees disk space by pruning old file versions when the disk is full.
     @FunctionalInterface
     public interface Reclaimer {
         /// Tries to free enough disk space for this number of bytes. This method blocks until the control loop

@@ -107,6 +107,8 @@ public final class Reservations {
             return add(Math.max(0, Math.min(content.sizeBytes(), least) - presentBytes));
         }
 
+        /// Extends this reservation by a number of bytes.
+        ///
         /// @throws InsufficientSpace if the additional bytes do not fit
         public Reservation add(long bytes) throws IOException {
             InsufficientSpace lack = lack(bytes);
@@ -144,7 +146,8 @@ public final class Reservations {
             }
         }
 
-        /// Call [#cover] before each write, and this method after it.
+        /// Subtracts written bytes from this reservation. Call [#cover] before each write, and this method
+        /// after it.
         public void written(long bytes) {
             leftBytes -= bytes;
             usedBytes += bytes;
@@ -158,7 +161,8 @@ public final class Reservations {
             return reclaimer.reclaimSpace(bytes);
         }
 
-        /// Makes the next attempt for this file reserve twice the space that this attempt has used.
+        /// Records that the reservation for a file was too small. The next attempt will reserve twice the
+        /// space that this attempt has used.
         public void markTooSmall(Digest content) {
             if (underrated.size() >= UNDERRATED_MAX) {
                 underrated.clear();

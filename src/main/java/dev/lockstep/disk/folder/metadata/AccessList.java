@@ -169,6 +169,7 @@ public final class AccessList {
         return (permissions & wanted) == wanted;
     }
 
+    /// Applies the ACL mask, which limits all entries except those of the owner and of `o:` (others).
     private int masked(int permissions) {
         return permissions & rules.getOrDefault(MASK, ALL);
     }

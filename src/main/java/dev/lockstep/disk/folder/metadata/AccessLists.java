@@ -57,10 +57,13 @@ public record AccessLists(AccessList access, AccessList defaults) {
         return Stream.concat(access.named().stream(), defaults.named().stream()).toList();
     }
 
+    /// Replaces names with ids, or ids with names, in both lists. See [AccessList#translated].
     public AccessLists translated(UnaryOperator<String> translation) {
         return new AccessLists(access.translated(translation), defaults.translated(translation));
     }
 
+    /// Adds to both local ACLs the replicated entries that this node could not set on its disk. See
+    /// [AccessList#completed].
     public AccessLists completed(AccessLists agreed, AccessLists left) {
         return new AccessLists(
                 access.completed(agreed.access, left.access), defaults.completed(agreed.defaults, left.defaults));

@@ -31,6 +31,7 @@ public record LocalAttributes(Map<Bytes, Bytes> values) {
     private static final Pattern NOT_KEPT =
             Pattern.compile("security\\.(capability|ima|evm)|system\\..*|trusted\\.SGI_ACL_.*");
 
+    /// A system call on the extended attributes of one entry.
     @FunctionalInterface
     public interface Call {
         /// @return the size of the result, or a negated errno

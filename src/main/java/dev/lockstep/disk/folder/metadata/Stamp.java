@@ -42,6 +42,7 @@ public record Stamp(
         return device == other.device && inode == other.inode && birthNanos == other.birthNanos;
     }
 
+    /// Creates a stamp whose access control lists and extended attributes have not been read.
     public Stamp(
             Kind kind,
             long device,
@@ -111,6 +112,7 @@ public record Stamp(
         return with(other.mode, owner, group, other.lists, other.extended);
     }
 
+    /// Returns a copy with the given access control lists, which were read separately.
     public Stamp having(@Nullable String readLists) {
         return with(mode, owner, group, readLists, extended);
     }
@@ -119,6 +121,7 @@ public record Stamp(
         return having(other.lists).with(other.extended);
     }
 
+    /// Returns a copy with the given extended attributes, which were read separately.
     public Stamp with(@Nullable SeenAttributes seen) {
         return seen == null && extended == null ? this : with(mode, owner, group, lists, seen);
     }

@@ -103,7 +103,10 @@ public final class RocksIndexStore implements IndexStore {
         return found;
     }
 
-    /// Advances the iterator to a key that is not before its position, and returns whether the key exists.
+    /// Advances the iterator to a key.
+    ///
+    /// @param key a key that is not before the current position of `records`
+    /// @return whether a record with this key exists
     private static boolean goTo(byte[] key, RocksIterator records) {
         for (int i = 0; i < NEXT_MAX && records.isValid(); i++) {
             int order = Arrays.compareUnsigned(records.key(), key);

@@ -26,13 +26,17 @@ import tools.jackson.databind.json.JsonMapper;
 public final class RecordJson {
     private RecordJson() {}
 
+    /// Reads a record from JSON.
+    ///
     /// @param type a record whose components are strings, numbers, booleans, other such records, or lists and
     ///     maps of these types
     public static <T extends Record> T read(JsonNode json, Class<T> type) {
         return type.cast(record(json, type));
     }
 
-    /// Serializes one of the [RequestBodies], and omits the components that are null.
+    /// Serializes a request body, and omits the components that are null.
+    ///
+    /// @param asked one of the records in [RequestBodies]
     public static String write(Record asked) {
         Map<String, Object> fields = new LinkedHashMap<>();
         try {

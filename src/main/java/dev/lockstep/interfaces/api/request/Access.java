@@ -47,6 +47,9 @@ public final class Access {
         this.clock = clock;
     }
 
+    /// Loads the stored credentials.
+    ///
+    /// @param state the node's state directory, which contains the credentials file
     public static Access open(DurableFiles files, Path state, InstantSource clock) throws IOException {
         Access access = new Access(files, state, clock);
         CheckedFile.read(state, FILE).orElse("").lines().forEach(line -> {

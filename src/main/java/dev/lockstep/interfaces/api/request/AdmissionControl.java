@@ -98,7 +98,8 @@ public final class AdmissionControl {
             }
         }
 
-        /// Does some work with the permit of [#awaitTurn]. The request keeps the permit only if it had it before.
+        /// Does some work with the permit of [#awaitTurn], and keeps the permit only if the request had it
+        /// before.
         public <T> T inTurn(Supplier<T> work) throws Busy, InterruptedException {
             boolean hadTurn = hasTurn;
             awaitTurn();
@@ -109,7 +110,8 @@ public final class AdmissionControl {
             return result;
         }
 
-        /// Waits for a permit to verify a large file. These permits are separate, because verifying is slow.
+        /// Waits for a permit to verify a large file. These permits are separate, because verifying can take
+        /// long.
         public void awaitFileTurn() throws Busy, InterruptedException {
             endTurn();
             turns = fileTurns;

@@ -19,12 +19,16 @@ public final class PathParameter {
 
     private PathParameter() {}
 
+    /// Returns the path that follows the resource name, as in `/v1/files/PATH`.
+    ///
     /// @throws IllegalArgumentException if the text is not a valid path in the folder
     static RelativePath of(HttpServletRequest request) {
         String[] parts = request.getRequestURI().split("/", 4);
         return decode(parts.length < 4 ? "" : parts[3]);
     }
 
+    /// Decodes a percent-encoded path.
+    ///
     /// @param raw the part of the URI after the resource name and its slash, or empty for the folder itself
     /// @throws IllegalArgumentException if the text is not a valid path in the folder
     public static RelativePath decode(String raw) {

@@ -5,7 +5,8 @@ import java.util.stream.Stream;
 
 /// The permission levels of the API. Each role includes the permissions of the roles before it.
 public enum Role {
-    /// Marks the routes that expose no data, such as the dashboard's files. No credential has this role.
+    /// Marks the routes that expose no data, such as the static files of the dashboard. No credential has this
+    /// role.
     ANYBODY,
     READ,
     WRITE,

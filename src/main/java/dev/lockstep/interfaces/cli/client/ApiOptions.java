@@ -62,11 +62,13 @@ public final class ApiOptions {
         return meant().orElse(first());
     }
 
-    /// Returns the value of `--config`, or else the configuration file of this server's first folder.
+    /// Returns the value of `--config`, or else this server's main configuration file. The main file configures
+    /// the server's first folder.
     public Path first() {
         return config == null ? Candidate.usualConfiguration() : config;
     }
 
+    /// Returns the value of `--folder`, or null if the option was not given.
     public @Nullable Path folder() {
         return folder;
     }
@@ -86,20 +88,27 @@ public final class ApiOptions {
         return meant.orElse(config);
     }
 
+    /// Returns the configuration file of the folder that the user selected. If the user selected no folder and
+    /// the server's first folder was removed, returns the configuration file of the next folder.
     private Optional<Path> meant() {
         return named().or(
                         () -> isFirstRemoved() ? Folders.files(first()).stream().findFirst() : Optional.empty());
     }
 
+    /// Returns true if the user selected no folder, and the default (first) folder has been removed from this
+    /// server.
     public boolean isFirstRemoved() {
         return !isOneNamed() && Folders.isVacant(first()) && named().isEmpty();
     }
 
-    /// Returns whether the user selected one folder or node, so that the command ignores the other folders.
+    /// Returns whether the user explicitly selected one folder or node. If so, the command ignores the server's
+    /// other folders.
     public boolean isOneNamed() {
         return api != null || data != null || folder != null || System.getenv("LOCKSTEP_API") != null;
     }
 
+    /// Finds the folder that the user means, and returns its configuration file. The folder is determined from
+    /// `--folder`, from a path argument or from the current directory.
     private Optional<Path> named() {
         if (folder != null) {
             return Folders.containing(folder, first());
@@ -143,6 +152,7 @@ public final class ApiOptions {
         return options;
     }
 
+    /// The body of a command, which runs with a client for one node.
     @FunctionalInterface
     public interface Work {
         int with(ApiClient client) throws IOException, InterruptedException;
@@ -157,7 +167,8 @@ public final class ApiOptions {
         int run() throws IOException, InterruptedException;
     }
 
-    /// Returns the exit status of a command. An exception is printed and converted to the matching status.
+    /// Runs a command and returns its exit status. If the command throws, prints the error and returns the
+    /// matching status.
     public static int guarded(Guarded work) throws InterruptedException {
         try {
             return work.run();

@@ -35,12 +35,15 @@ public final class PathResolver {
 
     private PathResolver() {}
 
+    /// Signals that a path is outside the folder.
     static final class Outside extends IOException {
         Outside(String message) {
             super(message);
         }
     }
 
+    /// Converts the path that the user typed into a path within the replicated folder.
+    ///
     /// @param current the user's working directory
     /// @return the path relative to the root of the folder, without `.`, `..` or empty components. The result is
     ///     empty for the folder itself.
@@ -226,6 +229,8 @@ public final class PathResolver {
         return done;
     }
 
+    /// Returns the root of the replicated folder that contains the path, or null if there is none. The root is
+    /// the directory that has a [FolderMarker].
     private static @Nullable Path marked(Path path) {
         for (Path each = path; each != null; each = each.getParent()) {
             if (Files.isDirectory(each) && FolderMarker.isIn(each)) {

@@ -28,6 +28,7 @@ final class PortOwner {
         }
     }
 
+    /// Returns whether the socket exists and belongs to root, the `lockstep` service user or the current user.
     static boolean isTrusted(Path socket) {
         try {
             return isTrusted((int) Files.getAttribute(socket, "unix:uid", LinkOption.NOFOLLOW_LINKS));

@@ -32,7 +32,9 @@ public final class VolumeOption {
         return path.isEmpty() ? directory : directory + "/" + path;
     }
 
-    /// Finds a volume by its name or by its Kubernetes claim. `preferred` decides between several of one claim.
+    /// Finds a volume by its own name or by the name of its Kubernetes PersistentVolumeClaim.
+    ///
+    /// @param preferred if several volumes match the name of the claim, a volume in this state is preferred
     public static VolumeName meant(String typed, Volumes volumes, Volume.State preferred) throws IOException {
         VolumeName name = new VolumeName(typed);
         if (volumes.find(name).isPresent()) {

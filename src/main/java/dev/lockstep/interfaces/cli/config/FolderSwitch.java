@@ -93,6 +93,7 @@ public record FolderSwitch(Path config) {
         files.place(staged, file());
     }
 
+    /// Returns advice on how to start this stopped folder, for use in an error message.
     public String wayOut() {
         return "the folder was stopped; to start it, run: lockstep folders start " + Folders.name(config);
     }

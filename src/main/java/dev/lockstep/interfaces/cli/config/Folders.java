@@ -26,6 +26,7 @@ public final class Folders {
         return directory(first).equals(config.getParent());
     }
 
+    /// Returns whether the machine has other folders besides the folder that `config` configures.
     public static boolean isOneOfSeveral(Path config) {
         String directory = String.valueOf(config.getParent());
         return !further(config).isEmpty()
@@ -38,6 +39,7 @@ public final class Folders {
         return first.resolveSibling(String.valueOf(first.getFileName()).replaceFirst("\\.toml$", "") + FURTHER);
     }
 
+    /// Returns the configuration files of the additional folders, sorted by name.
     public static List<Path> further(Path first) {
         try (Stream<Path> files = Files.list(directory(first))) {
             return files.filter(file -> file.toString().endsWith(ENDING))
@@ -48,7 +50,8 @@ public final class Folders {
         }
     }
 
-    /// Returns the configuration files of all folders, including invalid ones, beginning with `first`.
+    /// Returns the configuration files of all folders, including invalid files. The file of the first folder
+    /// comes first.
     public static List<Path> files(Path first) {
         List<Path> further = further(first);
         return isVacant(first)
@@ -56,7 +59,8 @@ public final class Folders {
                 : Stream.concat(Stream.of(first), further.stream()).toList();
     }
 
-    /// Returns whether the first folder was removed while others remain, which leaves its file empty.
+    /// Returns whether the first folder was removed while other folders remain. An empty main configuration file
+    /// indicates this state.
     public static boolean isVacant(Path first) {
         try {
             return Files.size(first) == 0 && !further(first).isEmpty();
@@ -65,7 +69,8 @@ public final class Folders {
         }
     }
 
-    /// Returns the folder path that a configuration file sets, or `config` itself if it cannot be read.
+    /// Returns the folder path that is set in a configuration file. If the file cannot be read, returns `config`
+    /// itself.
     public static Path name(Path config) {
         try {
             return folder(ConfigFile.read(config)).orElse(config);
@@ -74,13 +79,16 @@ public final class Folders {
         }
     }
 
+    /// Reads the configuration files of all folders, starting with the first folder. Skips files that are
+    /// unreadable or invalid.
     public static List<ConfigFile> all(Path first) {
         List<ConfigFile> all = new ArrayList<>();
         for (Path file : files(first)) {
             try {
                 all.add(ConfigFile.read(file));
             } catch (InvalidConfiguration unreadable) {
-                // The error is reported when the file's node starts, and by `lockstep config check`.
+                // Skip the file. The error is reported when the file's node starts, and by
+                // `lockstep config check`.
             }
         }
         return all;
@@ -119,6 +127,8 @@ public final class Folders {
         }
     }
 
+    /// Returns the configuration file for a folder that is being set up. If the folder already has a
+    /// configuration file, that file is returned. Otherwise, the result is an unused file name.
     static Path fileFor(Path folder, Path first) {
         List<ConfigFile> all = all(first);
         Optional<Path> named = all.stream()
@@ -137,7 +147,10 @@ public final class Folders {
         return file;
     }
 
-    /// Returns `usual` with the next port that no folder other than `own` uses for `setting`.
+    /// Returns the address `usual` with a port that no other folder on this machine uses for `setting`. The
+    /// search starts at the port of `usual` and counts upwards.
+    ///
+    /// @param own the configuration file of the folder that needs the address
     static Address free(Address usual, Setting<Address> setting, Path own, Path first) {
         List<String> taken = all(first).stream()
                 .filter(file -> !file.path().equals(own))

@@ -7,7 +7,8 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// The history limits as command-line options, for a command that starts nodes and forwards these options to them.
+/// The history limits as command-line options, for a command that starts nodes and forwards these options to
+/// them.
 public final class HistoryOptions {
     private final SettingOptions options = new SettingOptions();
 
@@ -17,6 +18,9 @@ public final class HistoryOptions {
                 command, List.of(SettingsTable.HISTORY_AGE, SettingsTable.HISTORY_BYTES, SettingsTable.HISTORY_COUNT));
     }
 
+    /// Returns the given options as arguments for another process.
+    ///
+    /// @throws InvalidConfiguration if an option is invalid
     public List<String> arguments() throws InvalidConfiguration {
         Settings settings = new Settings();
         settings.addOptions(options.given());

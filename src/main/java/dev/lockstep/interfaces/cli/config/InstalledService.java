@@ -34,7 +34,9 @@ public final class InstalledService {
     private static final int REFUSED = 77;
     private static final long ASK_AGAIN_MILLIS = 200;
 
-    /// This is long enough for a node with a small folder to catch up, see [#restartUntil].
+    /// How long to wait for systemd to report the service as active, once the node's API responds.
+    /// The service becomes active when the node has caught up with the cluster. This timeout is long enough
+    /// for a node with a small folder to catch up.
     private static final long CATCH_UP_SECONDS = 5;
 
     private static final Path SYSTEMD_RUNS = Path.of("/run/systemd/system");
@@ -42,6 +44,8 @@ public final class InstalledService {
 
     private InstalledService() {}
 
+    /// Returns whether the systemd service should run the node. This requires that the service is installed, that
+    /// the configuration file is in `/etc/lockstep`, and that the user is root.
     public static boolean runs(Path config) {
         return isThere() && isOfMachine(config) && isRoot();
     }
@@ -58,6 +62,8 @@ public final class InstalledService {
         return System.getProperty("user.name").equals("root");
     }
 
+    /// Returns instructions for starting this machine's node. Returns null if there is neither a configuration
+    /// file nor an installed service.
     public static @Nullable String howToStart() {
         if (!isThere()) {
             return Files.exists(ConfigFile.usual()) ? "lockstep node" : null;
@@ -76,6 +82,8 @@ public final class InstalledService {
         return Files.exists(SYSTEMD_RUNS) && ServiceNotifier.fromEnvironment().isListening();
     }
 
+    /// Checks that the service can write to the folder. If the folder does not exist yet, its parent directory is
+    /// checked instead.
     static void requireWritable(NodeConfig config) throws InvalidConfiguration {
         String refusal = refusal(config.folder());
         if (refusal != null) {
@@ -180,6 +188,8 @@ public final class InstalledService {
         }
     }
 
+    /// Returns the last message that the node printed for the user during the most recent run of the service. The
+    /// message is read with `journalctl`.
     private static Optional<String> lastLine() throws InterruptedException {
         tryToRun("journalctl", "--sync");
         String id = invocation();
@@ -196,12 +206,14 @@ public final class InstalledService {
         tryToRun("systemctl", "reset-failed", UNIT);
     }
 
-    /// Call this after removing the configuration file of an additional folder, so that its node stops.
+    /// Restarts the service. Call this after removing the configuration file of an additional folder, so that the
+    /// service stops running that folder.
     public static void restart() throws InterruptedException {
         tryToRun("systemctl", "restart", UNIT);
     }
 
-    /// Gives the state directory and the folder's marker, which root has created, to the service user.
+    /// Changes the owner of the state directory and the folder's marker to the service user, because this process
+    /// created them as root.
     public static void own(NodeConfig config) throws IOException, InterruptedException {
         String user = run("systemctl", "show", "--property=User", "--value", UNIT);
         for (Path written : List.of(config.state(), config.folder().resolve(FolderMarker.NAME))) {
@@ -216,6 +228,7 @@ public final class InstalledService {
         }
     }
 
+    /// Runs a command and returns its output, or an empty string if the command fails.
     public static String tryToRun(String... command) throws InterruptedException {
         try {
             return run(command);

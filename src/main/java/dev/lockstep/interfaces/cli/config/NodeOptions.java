@@ -54,7 +54,8 @@ public final class NodeOptions {
         return named;
     }
 
-    /// Returns the options for an additional folder, to which environment variables do not apply.
+    /// Returns the options for an additional folder. Environment variables are ignored, because they apply only
+    /// to the first folder.
     public static NodeOptions further(Path config) {
         NodeOptions options = of(config);
         options.isFileAlone = true;
@@ -65,8 +66,9 @@ public final class NodeOptions {
         return config == null ? ConfigFile.usual() : config;
     }
 
-    /// Returns the configuration of an existing node. This needs a configuration file, unless `peers` lists a
-    /// single-machine cluster, or options or environment variables give the folder and the listen address.
+    /// Returns the configuration of an existing node. This needs a configuration file, except in two cases. In
+    /// the first case, `peers` lists the nodes of a single-machine cluster. In the second case, options or
+    /// environment variables give the folder and the listen address.
     public NodeConfig configured(@Nullable String peers) throws InvalidConfiguration {
         if (peers == null
                 && config == null
@@ -104,6 +106,8 @@ public final class NodeOptions {
                 .admittingBy(settings.get(SettingsTable.SECRET_FILE).map(Secret::new));
     }
 
+    /// Reads the configuration file and the environment again.
+    ///
     /// @param fixed the command-line options, which continue to override the file
     private Settings readAgain(Map<Setting<?>, String> fixed) throws InvalidConfiguration {
         Settings now = new Settings();
@@ -115,6 +119,8 @@ public final class NodeOptions {
         return now;
     }
 
+    /// Adds the settings from the configuration file and the environment. The file may be missing if the options
+    /// and the environment already give all required settings.
     private void addKept() throws InvalidConfiguration {
         boolean isWhole = isGivenWithoutFile(SettingsTable.FOLDER) && isGivenWithoutFile(SettingsTable.LISTEN);
         if (config != null || !isWhole || Files.exists(file())) {
@@ -155,7 +161,8 @@ public final class NodeOptions {
                         "https needs a certificate: set https-certificate and https-key; see docs/api.md"));
     }
 
-    /// A witness stores no files, so its default folder is a private directory that stays empty.
+    /// Chooses a folder for a new witness, unless the user has given a folder. A witness is a node that votes but
+    /// stores no files, so its folder is a private directory that stays empty.
     public void withoutFolder() throws IOException, InvalidConfiguration {
         if (!isGivenWithoutFile(SettingsTable.FOLDER)) {
             String state = options.given().get(SettingsTable.STATE);
@@ -168,6 +175,7 @@ public final class NodeOptions {
         }
     }
 
+    /// Finds the address of this node if the user has not configured one.
     @FunctionalInterface
     public interface Finder {
         Address find() throws InvalidConfiguration;
@@ -216,7 +224,9 @@ public final class NodeOptions {
         return config;
     }
 
-    /// Makes the settings of a [#fresh] configuration reloadable. They must already be saved in the file.
+    /// Takes a configuration that [#fresh] has returned, and returns a copy whose settings can be reloaded. A
+    /// reload reads the configuration file, so the command-line options must already have been saved in that
+    /// file.
     public NodeConfig following(NodeConfig used) throws InvalidConfiguration {
         return used.tunedBy(new ReloadableSettings(readAgain(Map.of()), file(), () -> readAgain(Map.of())));
     }
@@ -241,6 +251,9 @@ public final class NodeOptions {
         return settings.has(SettingsTable.LISTEN) || settings.has(SettingsTable.ADVERTISE);
     }
 
+    /// Checks that the node will be able to start.
+    ///
+    /// @throws StartRefused if a port is in use, or if the service may not write to the folder
     public void requireStartable(NodeConfig config) throws StartRefused, IOException, InterruptedException {
         if (InstalledService.runs(file())) {
             InstalledService.requireWritable(config);
@@ -262,6 +275,7 @@ public final class NodeOptions {
         }
     }
 
+    /// The setup step that creates a new cluster or joins an existing cluster.
     @FunctionalInterface
     public interface SettingUp {
         void run() throws StartRefused, IOException, InterruptedException;
@@ -291,6 +305,7 @@ public final class NodeOptions {
         }
     }
 
+    /// Returns the settings to save in the configuration file, so that later starts use the same values.
     public ConfigFile toKeep(NodeConfig used) throws InvalidConfiguration {
         Map<Setting<?>, Optional<?>> resolved = resolved(used);
         Map<String, String> values = new LinkedHashMap<>();

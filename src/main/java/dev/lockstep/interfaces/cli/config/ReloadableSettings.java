@@ -27,6 +27,7 @@ final class ReloadableSettings implements Tuning {
     /// [#rates] uses this field.
     private long savedMillis;
 
+    /// Reads the settings again from their sources.
     @FunctionalInterface
     interface Reading {
         Settings read() throws InvalidConfiguration;

@@ -34,7 +34,10 @@ record SettingValue(String text, String origin, boolean isSaved) {
         }
     }
 
-    /// @param example supplies the missing host or port for the error message
+    /// Parses the value as `HOST:PORT`.
+    ///
+    /// @param example a sample address. If the user omitted the host or the port, the error message takes the
+    ///     missing part from this sample.
     Address address(Address example) throws InvalidConfiguration {
         return parse(typed -> Address.typed(typed, example));
     }

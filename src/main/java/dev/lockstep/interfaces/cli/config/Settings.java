@@ -21,7 +21,8 @@ final class Settings {
         add(setting -> System.getenv(setting.variable()), Setting::variable, true);
     }
 
-    /// Adds only the variables that are valid for all nodes on one machine, which share their environment.
+    /// Adds only the variables that are valid for several nodes on one machine, which all inherit the same
+    /// environment.
     void addSharedEnvironment() {
         add(
                 setting -> SettingsTable.OF_ONE_NODE.contains(setting) ? null : System.getenv(setting.variable()),
@@ -47,6 +48,7 @@ final class Settings {
         return written.containsKey(setting);
     }
 
+    /// Parses the value of a setting, or its default if the user has given none.
     <T> T get(Setting<T> setting) throws InvalidConfiguration {
         return get(setting, setting.usual());
     }
@@ -61,6 +63,8 @@ final class Settings {
         return Optional.ofNullable(written.get(setting)).map(SettingValue::text);
     }
 
+    /// Returns the settings whose text differs between this object and `other`. A setting that only one of the
+    /// two contains counts as different.
     Stream<Setting<?>> differences(Settings other) {
         return SettingsTable.ALL.stream().filter(setting -> !text(setting).equals(other.text(setting)));
     }

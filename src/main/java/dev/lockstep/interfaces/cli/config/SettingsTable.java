@@ -246,7 +246,8 @@ public final class SettingsTable {
         return Duration.ofSeconds(value.parse(text -> Amount.seconds(text, 0)));
     }
 
-    /// Returns an empty result if the limit depends on the size of the folder.
+    /// Parses the size limit of the history. Returns an empty result if the limit depends on the size of the
+    /// folder.
     private static OptionalLong historyBytes(String text) {
         return text.strip().equalsIgnoreCase(AS_LARGE_AS_FOLDER)
                 ? OptionalLong.empty()

@@ -27,7 +27,10 @@ record DemoRecord(Path data, int nodes, int raftPort, int httpPort) {
         }
     }
 
-    /// The number of nodes and their ports must not change, because the ports identify the members.
+    /// Checks that the number of nodes and their ports are the same as at the demo's first start. They must not
+    /// change, because the members identify each other by their ports.
+    ///
+    /// @throws IOException if the options differ; the message says how to fix that
     void requireSameOptions() throws IOException {
         Path cluster = data.resolve(".lockstep").resolve(CLUSTER);
         List<String> due = options();
@@ -43,6 +46,7 @@ record DemoRecord(Path data, int nodes, int raftPort, int httpPort) {
         return List.of("nodes=" + nodes, "raftPort=" + raftPort, "httpPort=" + httpPort);
     }
 
+    /// Writes the pid file of this demo. At the first start, also records the number of nodes and their ports.
     void claim() throws IOException {
         Path states = data.resolve(".lockstep");
         Path cluster = states.resolve(CLUSTER);

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 
 /// A temporary directory that is deleted, with everything in it, on close.
 record TemporaryHome(Path path) implements AutoCloseable {
+    /// @param parent the directory in which to create the temporary directory. This also determines which disk is
+    ///     used.
     static TemporaryHome in(Path parent, String prefix) throws IOException {
         return new TemporaryHome(Files.createTempDirectory(parent, prefix));
     }

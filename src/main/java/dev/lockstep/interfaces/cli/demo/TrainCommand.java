@@ -184,6 +184,7 @@ public final class TrainCommand implements Callable<Integer> {
         return Node.start(config, line -> {}, cause -> NodeRun.fail(config, cause));
     }
 
+    /// Creates, edits, renames or deletes one file, depending on `number`. The nodes take turns making the edits.
     private void edit(int number) throws IOException, InterruptedException {
         Path folder = folders.get(number / 8 % NODES);
         String name = "f" + number % 40;

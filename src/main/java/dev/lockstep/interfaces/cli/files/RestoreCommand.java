@@ -75,6 +75,10 @@ public final class RestoreCommand extends PathCommand {
         return ExitCode.OK;
     }
 
+    /// Restores everything that was in a deleted directory.
+    ///
+    /// @param refusal the error from the earlier attempt to restore the path as a file; printed if the path was
+    ///     not a directory either
     private int directory(ApiClient client, String path, String uri, ApiClient.Refused refusal) throws IOException {
         RewindRequest request = new RewindRequest(client, uri, "deletion", "", false);
         ApiClient.Answer planned = request.plan();

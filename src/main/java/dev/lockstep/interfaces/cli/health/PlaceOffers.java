@@ -71,7 +71,8 @@ public record PlaceOffers(ApiClient node, ClusterView cluster) {
         all().forEach(offer -> LogFormat.tell(offer.fact() + "; to add it on this server, run: " + offer.command()));
     }
 
-    /// The list is empty if the user is not an administrator, or the node runs an older version.
+    /// Returns all suggestions. The list is empty if the user is not an administrator, or the node runs an older
+    /// version.
     List<Offer> all() {
         return cluster.offeredPlaces().stream().map(this::offer).toList();
     }

@@ -91,7 +91,8 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private int printJson(ApiClient client) throws IOException {
-        // This request comes first, because it makes the node fetch the versions that the status includes.
+        // The status includes the Lockstep versions of the other members. Request `/v1/cluster` first,
+        // because that request makes the node fetch those versions.
         ApiClient.Answer cluster = client.get("/v1/cluster");
         ApiClient.Answer response = client.get("/v1/status");
         try {

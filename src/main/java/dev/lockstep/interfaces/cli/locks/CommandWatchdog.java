@@ -32,7 +32,8 @@ final class CommandWatchdog {
         process = builder.start();
     }
 
-    /// Returns the time since the machine started, including the time in which it was suspended (`CLOCK_BOOTTIME`).
+    /// Returns the time since the machine started, including the time in which it was suspended
+    /// (`CLOCK_BOOTTIME`).
     static long nowNanos() {
         try {
             return Long.parseLong(Files.readString(Path.of("/proc/uptime"))

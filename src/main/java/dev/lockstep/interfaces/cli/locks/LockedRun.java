@@ -63,7 +63,8 @@ final class LockedRun {
         this.childrenTimeout = childrenTimeout;
     }
 
-    /// Chooses the node in whose folder the command will work, because a demo has several nodes on one machine.
+    /// Chooses the node in whose folder the command will work. This matters in a demo, where one machine has
+    /// several nodes.
     ApiClient node(List<ApiClient> clients) throws IOException {
         for (ApiClient client : clients.size() > 1 ? clients : List.<ApiClient>of()) {
             if (Path.of(name)
@@ -87,6 +88,7 @@ final class LockedRun {
         return Files.exists(logical) && Files.isSameFile(logical, Path.of(".")) ? logical : Path.of("");
     }
 
+    /// Returns the exit status for this process.
     int run(LockWait wait, Duration lockTimeout, Duration filesTimeout) throws IOException, InterruptedException {
         Signals.handle(this::signal);
         Optional<LeasedLock> held;

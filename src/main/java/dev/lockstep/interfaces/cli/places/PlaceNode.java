@@ -36,6 +36,7 @@ final class PlaceNode {
     private final boolean isAgreed;
     private final Set<String> givenUp = new HashSet<>();
 
+    /// @param isAgreed whether the user has agreed to all deletions in advance
     PlaceNode(ApiClient client, boolean isAgreed) {
         this.client = client;
         this.isAgreed = isAgreed;

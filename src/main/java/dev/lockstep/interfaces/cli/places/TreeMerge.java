@@ -99,7 +99,8 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
             }
         }
         if (takesAttributes) {
-            // The permissions are set first, because the copied files may rely on them to stay private.
+            // Set the directory's permissions before copying, because the copied files may rely on those
+            // permissions to stay private.
             takeAttributes(theirs.resolve(directory), ours.resolve(directory));
         }
         for (Path name : list(theirs, directory)) {
@@ -112,7 +113,8 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
             } else if (precedence != Precedence.OURS || !exists(to)) {
                 copy(name, precedence);
             } else if (!isSame(from, to)) {
-                // The local file wins. The cluster's version is backed up, because it may have no other copy.
+                // The local file wins. Back up the cluster's version, because no other copy of that version may
+                // exist.
                 moveAside(theirs, name);
             }
         }
@@ -159,6 +161,7 @@ record TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
                 kept.toString());
     }
 
+    /// Copies the owner, the permissions and the modification time of `from` to `to`.
     void takeAttributes(Path from, Path to) throws IOException {
         take(from, to, "unix:uid", "unix:gid");
         if (!Files.isSymbolicLink(from)) {

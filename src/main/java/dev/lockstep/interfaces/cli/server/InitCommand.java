@@ -66,7 +66,8 @@ public final class InitCommand implements Callable<Integer> {
         }
     }
 
-    /// If the node cannot start, the setup is rolled back, so that `init` can be repeated with other settings.
+    /// If the node cannot start, the whole setup is rolled back, so that `init` can be repeated with other
+    /// settings.
     private void start(NodeConfig config, Joining founding) throws StartRefused, IOException, InterruptedException {
         try {
             NodeRun.asInstalled(options, config, node -> hasRun = true);

@@ -34,7 +34,8 @@ final class NodeGroup {
     private final NodeOptions first;
     private final FolderRegistry board = new FolderRegistry(this::listed, System::nanoTime);
     private final Semaphore ended = new Semaphore(0);
-    /// The last [FolderSwitch] setting of each configuration file. Only the supervising thread uses this map.
+    /// The last [FolderSwitch] setting that was seen for each configuration file. Only the supervising thread
+    /// uses this map.
     private final Map<Path, String> switched = new HashMap<>();
 
     private final Map<Path, Runner> runners = new ConcurrentHashMap<>();
@@ -44,7 +45,9 @@ final class NodeGroup {
         this.first = first;
     }
 
-    /// Runs the nodes until none is left. The exit status is 0 if all folders were stopped.
+    /// Runs the nodes, and returns when none of them is running any more.
+    ///
+    /// @return the exit status; 0 if all folders were stopped
     int run() throws InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> isEnding = true));
         Folders.files(first.file()).forEach(file -> follow(file, true));
@@ -55,7 +58,8 @@ final class NodeGroup {
         int code =
                 runners.values().stream().mapToInt(runner -> runner.code).max().orElse(ExitCode.OK);
         if (code == ExitCode.OK) {
-            // Otherwise, systemd would report a failed start when all folders are stopped.
+            // Notify systemd even though no node runs. Otherwise, systemd would report a failed start when all
+            // folders are stopped.
             ServiceNotifier.fromEnvironment().send("READY=1");
         }
         return code;
@@ -173,6 +177,7 @@ final class NodeGroup {
             return Folders.files(first.file()).equals(List.of(file));
         }
 
+        /// Reads the current configuration from the file, and runs the node until it stops.
         private int runOnce() throws StartRefused, IOException {
             boolean isFirst = file.equals(first.file());
             NodeOptions options = isFirst ? first : NodeOptions.further(file);

@@ -24,7 +24,8 @@ record RepeatedSetup(NodeOptions options, NodeConfig config, Identity identity) 
         ExpectedMounts.beside(options.file()).remember(config.home());
         boolean isRunning = StateDirectory.isInUse(config.state());
         if (isRunning || isOnlySetUp || InstalledService.runs(options.file())) {
-            // A node that starts in this process prints the same warning itself.
+            // Print the warning only if the node will not start in this process. A node that starts prints the
+            // same warning itself.
             config.secret().flatMap(Secret::problem).ifPresent(problem -> LogFormat.tell("warning: " + problem));
         }
         String member = config.node() + " is a member of cluster " + identity.cluster();

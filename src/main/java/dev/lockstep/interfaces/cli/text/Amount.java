@@ -18,6 +18,8 @@ public final class Amount {
 
     private Amount() {}
 
+    /// Parses a duration and returns it in seconds.
+    ///
     /// @param bare the default unit in seconds, used if the text has no unit; 0 if a unit is required
     public static long seconds(String text, long bare) {
         if (text.strip().endsWith("M")) {
@@ -96,6 +98,7 @@ public final class Amount {
         }
     }
 
+    /// Converts the value of an option to seconds. The value is a number of seconds, or a duration with a unit.
     public static final class Seconds implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {
@@ -103,6 +106,7 @@ public final class Amount {
         }
     }
 
+    /// Converts the value of an option to MiB. The value is a number of MiB, or a size with a unit.
     public static final class Mebibytes implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {

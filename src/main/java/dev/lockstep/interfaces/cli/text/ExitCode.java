@@ -10,11 +10,13 @@ import java.util.List;
 public final class ExitCode {
     public static final int OK = 0;
     public static final int FAILED = 1;
+    /// The command line is invalid. The argument parser uses the same status.
     public static final int WRONG_USAGE = 2;
     public static final int UNREACHABLE = 3;
     /// The command timed out. Commands also exit with this status if the cluster has no majority.
     public static final int NOT_IN_TIME = 4;
     public static final int NOT_FOUND = 5;
+    /// The request conflicts with the current state. For example, a file does not have the expected revision.
     public static final int CONFLICT = 6;
     /// The node cannot run until an administrator fixes the cause. Neither systemd nor the container restarts the
     /// node after this status.
@@ -33,12 +35,15 @@ public final class ExitCode {
     }
 
     public static int of(ClusterView cluster) {
-        // Before version 1.2, a failing hook raised only the severity of its member.
+        // The field `tone` holds a severity level. Check the severity of each member too, because the
+        // severity of the whole cluster does not reflect failing hooks.
         List<String> tones = new ArrayList<>(List.of(cluster.verdict().tone()));
         cluster.nodes().forEach(node -> tones.add(node.tone()));
         return tones.contains("now") ? NOW : tones.contains("later") ? LATER : OK;
     }
 
+    /// Returns the more severe of two exit statuses. Commands that act on several folders use this to combine
+    /// results.
     public static int worse(int one, int other) {
         List<Integer> rising = List.of(OK, LATER, NOT_IN_TIME, FAILED, UNREACHABLE, NOW, WRONG_USAGE);
         return one == OK || (other != OK && rising.indexOf(other) > rising.indexOf(one)) ? other : one;

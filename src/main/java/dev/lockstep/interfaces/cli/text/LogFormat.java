@@ -27,6 +27,8 @@ public final class LogFormat {
         System.setProperty(PROPERTY, format);
     }
 
+    /// Prints a message for the user who started the program. If the log format is JSON, the message is written
+    /// as a log record.
     public static void tell(String line) {
         if (System.getProperty(PROPERTY, TEXT).equals(JSON)) {
             LoggerFactory.getLogger("dev.lockstep.cli.Lockstep").info(line);

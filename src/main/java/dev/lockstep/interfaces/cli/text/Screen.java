@@ -45,6 +45,7 @@ public enum Screen {
             };
         }
 
+        /// @param kind the kind of change, as the API reports it
         public static Colour ofChange(String kind) {
             return switch (kind) {
                 case "created" -> GREEN;

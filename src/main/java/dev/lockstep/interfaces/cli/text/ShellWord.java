@@ -4,7 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/// Quotes arbitrary text as a single shell word, for commands that the user copies from the terminal into a shell.
+/// Quotes arbitrary text as a single shell word, for commands that the user copies from the terminal into a
+/// shell.
 public final class ShellWord {
     private static final Pattern PLAIN = Pattern.compile("[\\w/.:+-]+");
     /// Matches text that is safe in single quotes. Invisible characters and characters that change the text

@@ -47,7 +47,8 @@ final class DockerVolumesCommand extends ApiCommand {
         }
     }
 
-    /// The result is empty if the user selected the node by its address or by a demo's data directory.
+    /// Returns the folder from the node's configuration file. The result is empty if the user selected the node
+    /// by its address or by a demo's data directory.
     private Optional<Path> configuredFolder() {
         return api.isOneNamed() && api.folder() == null
                 ? Optional.empty()

@@ -93,7 +93,8 @@ public final class VolumesCommand extends ApiCommand {
         return sizes;
     }
 
-    /// The client has to count a large directory itself, because the node omits its totals.
+    /// Counts the files of a directory and sums their sizes. The client has to do this for a large directory,
+    /// because the node then omits the totals.
     private static Size counted(String path, ApiClient client) throws IOException {
         long files = 0;
         long bytes = 0;

@@ -31,7 +31,8 @@ public final class DiskPermissions implements AutoCloseable {
                 || users.isAnybodyOnlyIn(open, LocalUsers.SEARCH, closed, LocalUsers.SEARCH);
     }
 
-    /// Returns whether some user may read or enter `one`, but not `other`. Both must have the same file type.
+    /// Returns whether some user may read or enter the path `one`, but not the path `other`. Both paths must be
+    /// of the same file type.
     public boolean isMorePermissive(Path one, Path other) throws IOException {
         Stamp open = stamp(one);
         Stamp closed = stamp(other);

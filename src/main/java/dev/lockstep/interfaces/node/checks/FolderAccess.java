@@ -52,7 +52,8 @@ public final class FolderAccess implements AutoCloseable {
     }
 
     public FolderAccess(Path folder, Catalog catalog) throws IOException {
-        // The permissions of the folder's parent directories also apply.
+        // Access checks start at the root of the file system, because the permissions of the folder's parent
+        // directories also apply.
         this.machine = NativeFolderRoot.open(Path.of("/"));
         this.folder = RelativePath.of(folder.toRealPath().toString().substring(1));
         this.catalog = catalog;
@@ -94,6 +95,8 @@ public final class FolderAccess implements AutoCloseable {
         return NewAttributes.USUAL;
     }
 
+    /// Checks whether a user may access a path.
+    ///
     /// @param revision the requested revision for [Wish#READ] and [Wish#RESTORE]; empty for the default revision
     /// @return the reason for the refusal in one line; empty if access is allowed
     public Optional<String> refusal(int user, Wish wish, RelativePath path, Optional<Revision> revision)

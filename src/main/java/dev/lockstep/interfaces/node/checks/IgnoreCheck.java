@@ -124,7 +124,8 @@ public final class IgnoreCheck {
         return new GeneratedFiles(IgnoreRules.read(folder, GeneratedFiles.FILE));
     }
 
-    /// Returns a copy of `others`, with one problem appended for each line of a rule file that has no effect.
+    /// Returns a copy of the list `others`, with one problem appended for each line that has no effect in
+    /// `.lockstepignore`, `.lockstepgenerated`, `.lockstepordered` or `.lockstepplain`.
     public List<PathProblem> after(List<PathProblem> others) {
         List<PathProblem> all = new ArrayList<>(others);
         for (Name file : List.of(IgnoreRules.FILE, GeneratedFiles.FILE, OrderedDirectories.FILE, FolderRules.PLAIN)) {
@@ -149,7 +150,8 @@ public final class IgnoreCheck {
                 checked.put(file, known);
             }
         } catch (IOException unreadable) {
-            // The folder scan already reports an unreadable rule file.
+            // The folder scan already reports an unreadable rule file, so this method just returns the cached
+            // problems.
         }
         return known.problems();
     }

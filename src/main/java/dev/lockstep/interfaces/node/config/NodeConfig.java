@@ -27,6 +27,9 @@ import java.util.regex.Pattern;
 
 /// The settings of a node.
 ///
+/// @param node the name of the node
+/// @param folder the replicated directory
+/// @param state the private state directory of the node
 /// @param address the address that the other members connect to
 /// @param listen the address on which the node accepts those connections; it differs from `address` behind NAT or
 ///     a forwarded port
@@ -169,12 +172,14 @@ public record NodeConfig(
                 : Path.of(chosen);
     }
 
-    /// Returns whether the members authenticate each other with keys. Otherwise, all must run on one machine.
+    /// Returns whether the members authenticate each other with keys. Without keys, all members must run on one
+    /// machine.
     public boolean hasKeys() {
         return peers.addresses().isEmpty();
     }
 
-    /// Returns the directory for the copies of the files whose local changes this node has reverted.
+    /// Returns the directory in which this node saves a copy of a file before it reverts a local change to the
+    /// file.
     public Path undone() {
         return state.resolve(UndoneFiles.DIRECTORY.toString());
     }

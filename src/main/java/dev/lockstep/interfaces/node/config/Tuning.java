@@ -13,6 +13,8 @@ public interface Tuning {
     /// Returns the current bandwidth limits for remote (WAN) peers. A single thread polls this method.
     RateLimits rates();
 
+    /// Reads the configuration again.
+    ///
     /// @throws InvalidConfiguration if the configuration is invalid; in that case no setting changes
     Reloaded reload() throws InvalidConfiguration;
 

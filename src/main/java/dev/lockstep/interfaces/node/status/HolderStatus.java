@@ -14,7 +14,8 @@ import dev.lockstep.history.retention.HolderCount;
 /// @param goneUntil when the newest of these versions was replaced, in milliseconds since 1970; 0 if there is none
 public record HolderStatus(
         long tooFew, boolean isLasting, boolean isCounting, long none, long goneVersions, long goneUntil) {
-    /// A witness does not count under-replicated file contents.
+    /// The status that a witness (a voter without a folder) reports. A witness does not count under-replicated
+    /// file contents.
     public static final HolderStatus OF_WITNESS = new HolderStatus(0, false, false, 0, 0, 0);
 
     public static HolderStatus of(HolderCount count) {

@@ -32,7 +32,8 @@ public record LoosePlace(String directory, String reason) {
                 return Optional.of("the directory was deleted or renamed");
             }
         } catch (IOException unknown) {
-            // An unprivileged node may be unable to enter the parent directories, so it reports no problem.
+            // An unprivileged node may not be allowed to enter the parent directories, so the node cannot tell
+            // whether the directory is mounted. No problem is reported in that case.
             return Optional.empty();
         }
         return Optional.of("the directory was recreated, or is not mounted at " + place.point());

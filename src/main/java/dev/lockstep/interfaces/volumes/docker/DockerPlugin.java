@@ -44,7 +44,8 @@ public final class DockerPlugin implements AutoCloseable {
     private final List<Periodic> loops;
     private volatile Optional<Path> folder;
 
-    /// The iterations of the loop that compares containers with mounts. Only that loop accesses this field.
+    /// Counts the iterations of the loop that compares the running containers with the recorded mounts. Only that
+    /// loop accesses this field.
     private long comparisons;
     /// Counts the iterations of the loop that updates the volume records. Only that loop accesses this field and
     /// `isNodeSilent`.

@@ -58,6 +58,7 @@ final class EngineCalls extends Handler.Abstract {
         }
     }
 
+    /// @return the response; empty if the plug-in does not support the call
     private Optional<Map<String, Object>> answer(String call, JsonNode body) throws IOException, InterruptedException {
         String id = body.path("ID").asString("");
         return Optional.ofNullable(

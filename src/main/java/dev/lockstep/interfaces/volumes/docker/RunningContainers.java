@@ -31,6 +31,8 @@ record RunningContainers(Path proc, Path engineState) {
     private static final Pattern LINE = Pattern.compile("[^\n]+");
     private static final int SHORT_ID_LENGTH = 12;
 
+    /// One line of a mount table.
+    ///
     /// @param root the mounted directory, as a path within its file system
     record TableLine(String device, String root, String point) {
         static TableLine parse(String line) {
@@ -41,6 +43,7 @@ record RunningContainers(Path proc, Path engineState) {
 
     record Mounter(String container, TableLine mount) {}
 
+    /// The mounts of all containers at one point in time.
     record MountSurvey(List<TableLine> own, List<Mounter> mounters) {
         /// Returns the containers that have mounted this directory or a path inside it.
         ///
@@ -81,6 +84,8 @@ record RunningContainers(Path proc, Path engineState) {
         return new MountSurvey(table(proc.resolve("self")), mounters);
     }
 
+    /// @param namespaces the mount namespaces whose tables were already read; this method adds the namespace of
+    ///     `process`
     private static List<Mounter> mountsOf(Path process, Set<String> namespaces) {
         try {
             Optional<String> container = CONTAINER_ID
@@ -119,7 +124,8 @@ record RunningContainers(Path proc, Path engineState) {
     }
 
     private static List<TableLine> table(Path process) throws IOException {
-        // The kernel escapes line feeds in paths, but not carriage returns, so only line feeds end a line.
+        // Split the table only at line feeds. The kernel escapes line feeds in paths, but a path can contain an
+        // unescaped carriage return.
         return LINE.matcher(text(process.resolve("mountinfo")))
                 .results()
                 .map(line -> TableLine.parse(line.group()))

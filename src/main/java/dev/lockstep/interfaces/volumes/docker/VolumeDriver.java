@@ -28,7 +28,8 @@ record VolumeDriver(
     static final Duration MOUNT_PATIENCE = Duration.ofSeconds(90);
 
     private static final Duration LONG_CALL_MAX = Duration.ofSeconds(110);
-    /// A mount that takes longer counts as failed, because the engine may already have timed out.
+    /// A mount that takes longer than this is treated as failed, because the engine may already have received a
+    /// timeout error for it.
     private static final Duration MOUNT_MAX = LONG_CALL_MAX.minusSeconds(5);
 
     private static final Duration SHORT_CALL_MAX = Duration.ofSeconds(50);
@@ -36,6 +37,7 @@ record VolumeDriver(
     /// volumes of other drivers, and a stalled node must not delay those lookups for long.
     private static final Duration LOOKUP_MAX = Duration.ofSeconds(3);
 
+    /// @throws IllegalArgumentException if the name is invalid; the message is one line for the user
     static VolumeName name(String text) {
         VolumeName name = new VolumeName(text);
         if (text.contains("/")) {
@@ -145,7 +147,8 @@ record VolumeDriver(
         return volume.state() != Volume.State.REMOVED && !volume.name().text().contains("/");
     }
 
-    /// Work that exceeds the limit continues in the background until its own requests time out.
+    /// Runs `work` with a time limit. Work that exceeds the limit continues in the background until its own
+    /// requests time out.
     private static <T> T within(Duration limit, String doing, Callable<T> work)
             throws IOException, InterruptedException {
         FutureTask<T> task = new FutureTask<>(work);

@@ -64,7 +64,8 @@ record Claim(JsonNode object) implements KubernetesObject {
                 object.at("/metadata/creationTimestamp").asString(""));
     }
 
-    /// ReadWriteMany comes first, because the kubelet mounts the volume with the first mode in the list.
+    /// Returns the requested access modes. ReadWriteMany comes first, because the kubelet uses the first mode in
+    /// the list to mount the volume.
     List<String> accessModes() {
         return SHARED_MODES.stream().filter(askedModes()::contains).toList();
     }
@@ -99,6 +100,7 @@ record Claim(JsonNode object) implements KubernetesObject {
                 : Optional.empty();
     }
 
+    /// Returns a Kubernetes ObjectReference to this claim.
     Map<String, String> reference() {
         return Map.of(
                 "apiVersion", "v1",

@@ -22,6 +22,8 @@ record ClusterSecret(KubernetesApi api) {
     private static final int ATTEMPTS_MAX = 30;
     private static final int RANDOM_BYTES = 32;
 
+    /// The content of the Secret.
+    ///
     /// @param secret the shared secret for `lockstep up`
     /// @param founder identifies the machine that creates the cluster. The value is empty until such a machine is
     ///     chosen, or until a machine reports that it is already a member. It never becomes empty again.

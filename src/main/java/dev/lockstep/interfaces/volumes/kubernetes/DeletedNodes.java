@@ -10,7 +10,8 @@ import org.slf4j.LoggerFactory;
 record DeletedNodes(KubernetesApi api, PodNode node) {
     private static final Logger log = LoggerFactory.getLogger(DeletedNodes.class);
 
-    /// @throws IOException the last failure to remove a member, after all members have been tried
+    /// @throws IOException if a member could not be removed; the method still tries to remove the remaining
+    ///     members, and then throws the last failure
     void round() throws IOException, InterruptedException {
         ClusterSecret secret = new ClusterSecret(api);
         Set<String> ofPods = secret.read().map(ClusterSecret.Terms::nodes).orElse(Set.of());

@@ -91,6 +91,7 @@ final class Drains {
                 .toList();
     }
 
+    /// Returns the Node objects of those members that have one.
     private SortedMap<String, KubernetesMachine> machines(List<String> members)
             throws IOException, InterruptedException {
         SortedMap<String, KubernetesMachine> machines = new TreeMap<>();

@@ -96,7 +96,8 @@ record Formation(KubernetesApi api, PodNode node, String name, PodFiles handed) 
         return api.list("/api/v1/namespaces/" + api.namespace() + "/pods" + PODS, _ -> true);
     }
 
-    /// The file `with` is written last, because the node's container waits for it.
+    /// Writes the files for the node's container. The file `with` is written last, because the container waits
+    /// for that file.
     private void handOver(ClusterSecret.Terms terms, List<JsonNode> pods) throws IOException {
         String addresses = pods.stream()
                 .map(pod -> pod.at("/status/hostIP").asString(""))

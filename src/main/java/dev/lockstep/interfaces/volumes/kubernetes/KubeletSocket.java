@@ -104,7 +104,8 @@ final class KubeletSocket implements AutoCloseable {
         return unregistered;
     }
 
-    /// The response names no separate CSI endpoint, so the kubelet sends the CSI calls to this socket, too.
+    /// Creates the registration service. The registration response does not name a separate CSI endpoint, so the
+    /// kubelet sends the CSI calls to this socket, too.
     private ServerServiceDefinition registration() {
         Csi.PluginInfo plugin = Csi.PluginInfo.newBuilder()
                 .setType("CSIPlugin")

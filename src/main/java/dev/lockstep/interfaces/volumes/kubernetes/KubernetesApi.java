@@ -103,6 +103,7 @@ public final class KubernetesApi implements AutoCloseable {
         }
     }
 
+    /// Returns the namespace of this pod.
     String namespace() {
         return namespace;
     }
@@ -142,7 +143,8 @@ public final class KubernetesApi implements AutoCloseable {
         return write("PUT", path, object);
     }
 
-    /// Does nothing if the object does not exist, or if its name now belongs to an object with another uid.
+    /// Deletes an object. Does nothing if the object does not exist, or if the name now belongs to an object with
+    /// a different uid.
     void delete(String path, String uid) throws IOException, InterruptedException {
         Reply reply = send("DELETE", path, Map.of("preconditions", Map.of("uid", uid)));
         if (!reply.isMissing(path) && !reply.isConflict()) {

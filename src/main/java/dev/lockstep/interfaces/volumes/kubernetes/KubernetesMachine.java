@@ -25,6 +25,7 @@ record KubernetesMachine(JsonNode object) implements KubernetesObject {
                                 DELETION_TAINTS.contains(taint.path("key").asString("")));
     }
 
+    /// Returns a Kubernetes ObjectReference to this Node.
     Map<String, String> reference() {
         return Map.of("apiVersion", "v1", "kind", "Node", "name", name(), "uid", uid());
     }

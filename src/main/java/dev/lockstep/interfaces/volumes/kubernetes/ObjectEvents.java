@@ -12,12 +12,14 @@ import java.util.Map;
 /// minutes. In each period, an object gets at most one Event per reason. The name of an Event contains the period
 /// number, so the driver on another machine cannot add a duplicate. Used by a single thread.
 final class ObjectEvents {
-    /// Events are repeated at this interval, because Kubernetes deletes them after an hour.
+    /// The interval at which an Event is repeated. Events have to be repeated because Kubernetes deletes them
+    /// after an hour.
     private static final Duration PERIOD = Duration.ofMinutes(10);
 
     private final KubernetesApi api;
     private final InstantSource clock;
-    /// Maps the name of each Event that was written in the current period to the number of that period.
+    /// The Events that were already written in the current ten-minute period. The key is the name of the Event,
+    /// and the value is the number of the period.
     private final Map<String, Long> written = new HashMap<>();
 
     ObjectEvents(KubernetesApi api, InstantSource clock) {

@@ -26,7 +26,8 @@ record PersistentVolume(JsonNode object) implements KubernetesObject {
                 .toList();
     }
 
-    /// Returns the definition of a new PersistentVolume, which Kubernetes binds to the claim.
+    /// Returns the definition of a new PersistentVolume for a claim. Kubernetes binds the new object to the
+    /// claim.
     static Map<String, Object> describe(Claim claim, JsonNode storageClass, VolumeName volume) {
         Map<String, Object> source = Map.of(
                 "driver", KubernetesDriver.NAME,
@@ -94,6 +95,7 @@ record PersistentVolume(JsonNode object) implements KubernetesObject {
         return ownsFiles() && (!isDeleted() || (hasFinalizer() && (isBound() || isToBeRemoved())));
     }
 
+    /// Returns a copy of the object, with or without the finalizer.
     JsonNode withFinalizer(boolean isWanted) {
         ObjectNode copy = (ObjectNode) object.deepCopy();
         ArrayNode names = copy.withObjectProperty("metadata").putArray("finalizers");
@@ -111,6 +113,7 @@ record PersistentVolume(JsonNode object) implements KubernetesObject {
                 .toList();
     }
 
+    /// Returns a Kubernetes ObjectReference to this PersistentVolume.
     Map<String, String> reference() {
         return Map.of("apiVersion", "v1", "kind", "PersistentVolume", "name", name(), "uid", uid());
     }

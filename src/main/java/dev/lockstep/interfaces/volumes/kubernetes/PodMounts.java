@@ -185,7 +185,8 @@ final class PodMounts {
         }
     }
 
-    /// If the pod has just stopped, [#releaseUnmounted] removes the new entry again.
+    /// Adds an existing mount to the local list. If the pod has just stopped, [#releaseUnmounted] removes the
+    /// entry again.
     private void adopt(Volume volume, Path target) throws IOException {
         String id = target.toString();
         String user = volume.uses().stream()

@@ -57,7 +57,8 @@ public interface PodNode {
     /// @return false if changes are left although the node has a quorum
     boolean commitOwnChanges() throws IOException, InterruptedException;
 
-    /// Refuses if the cluster would lose its majority or the last copy of a file.
+    /// Removes a member from the cluster. Refuses if the cluster would lose its majority or the last copy of a
+    /// file.
     void remove(String member) throws IOException, InterruptedException;
 
     /// Returns once the changes at and below a path of the folder are committed.

@@ -132,7 +132,8 @@ record Provisioner(KubernetesApi api, Volumes volumes, PodNode node, ObjectEvent
                 .map(Volume::name);
     }
 
-    /// The PersistentVolume is removed last, so that a later [#round] retries an interrupted removal.
+    /// Removes the volume first and the PersistentVolume last, so that a later call of [#round] retries an
+    /// interrupted removal.
     private void remove(PersistentVolume released, List<PersistentVolume> existing)
             throws IOException, InterruptedException {
         // Read the PersistentVolume again, because the list may be minutes old. In that time, the reclaim policy

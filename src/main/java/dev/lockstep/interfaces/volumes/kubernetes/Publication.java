@@ -94,7 +94,8 @@ record Publication(
             throws StatusException {
         Set<Restriction> all = isReadOnly ? EnumSet.of(Restriction.READ_ONLY) : EnumSet.noneOf(Restriction.class);
         for (String option : mount.getMountFlagsList()) {
-            // The message does not quote the rejected option, because mount options may contain passwords.
+            // Mount options may contain passwords, so the message lists the supported options instead of the
+            // rejected option.
             all.add(Restriction.of(option)
                     .orElseThrow(() -> invalid("unsupported mount option; the supported options are "
                             + Arrays.stream(Restriction.values())

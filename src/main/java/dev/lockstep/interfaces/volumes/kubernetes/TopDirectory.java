@@ -36,6 +36,7 @@ final class TopDirectory {
         }
     }
 
+    /// Makes the directory that contains all volumes accessible only to its owner.
     static void makePrivate(Path volumes) throws IOException {
         int mode = mode(volumes);
         if ((mode & GROUP_AND_OTHERS) != 0) {

@@ -262,6 +262,9 @@ public final class Backlog {
         }
     }
 
+    /// Makes the next plan include up to `limit` more deferred entries.
+    ///
+    /// @param isNewPass whether to start again at the earliest deferred entry
     public void load(int limit, boolean isNewPass) {
         loadedDirectories.clear();
         if (isNewPass) {

@@ -31,6 +31,7 @@ public final class CommitPositions {
     /// @param name a hash of the entry's name and directory at `last`; 0 if they are unknown
     public record Range(Revision first, Revision last, int name) {}
 
+    /// Returns the latest possible log position of a deletion that happened at or before `logIndex`.
     static Revision deletedBy(long logIndex) {
         return new Revision(logIndex, Integer.MAX_VALUE);
     }

@@ -100,6 +100,7 @@ public final class DeletedEntries {
         return Optional.ofNullable(directories.isEmpty() && isLarge() ? tops.peekFirst() : null);
     }
 
+    /// Returns the log index of the last delayed deletion.
     public long lastIndex() {
         return lastIndex;
     }
@@ -140,6 +141,8 @@ public final class DeletedEntries {
         }
     }
 
+    /// Returns the nanoseconds until the delayed files may be removed; [Long#MAX_VALUE] if there are no such
+    /// files.
     long restNanos(long nowNanos) {
         return delayed == 0 && incoming.awaitingDirectory() == 0 ? Long.MAX_VALUE : Math.max(0, untilNanos - nowNanos);
     }

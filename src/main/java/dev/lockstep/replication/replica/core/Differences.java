@@ -42,6 +42,8 @@ public final class Differences {
     /// The cursor over the index records; null until all catalog entries have been compared.
     private @Nullable Cursor<IndexRecord> records;
 
+    /// One batch of differences.
+    ///
     /// @param files the differing files that cannot be looked up through a catalog entry
     /// @param shadowed the index records whose name has been taken over by another file. Except after a power
     ///     loss, these are only directories whose name has become free again

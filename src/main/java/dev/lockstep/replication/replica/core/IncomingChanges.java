@@ -105,6 +105,7 @@ public final class IncomingChanges {
         set(record(id), reason);
     }
 
+    /// Returns false if the entry was not suspended for this reason.
     boolean resume(EntryId id, Suspended reason) {
         boolean isSuspended = is(id, reason);
         if (isSuspended) {
@@ -121,6 +122,7 @@ public final class IncomingChanges {
         }
     }
 
+    /// Moves an entry to disk until its turn, see [DeferredEntries#addPending].
     public void defer(Deferred entry, Optional<RelativePath> directory) {
         finished(entry.id());
         deferred.addPending(entry, directory);

@@ -179,6 +179,7 @@ public final class OutgoingChanges implements ProposedFiles {
         return Collections.unmodifiableSet(parked);
     }
 
+    /// Returns the changes that are held back, oldest first.
     public Stream<Held> held() {
         return records.values().stream()
                 .flatMap(one -> one.state instanceof Held held ? Stream.of(held) : Stream.empty())

@@ -45,5 +45,7 @@ public sealed interface RemoteChange
             @Nullable Step step) {}
 
     /// The earliest commit that has changed an entry and has not been written to the folder yet.
+    ///
+    /// @param node the node that proposed the commit
     record Since(long logIndex, long nanos, Optional<NodeId> node) {}
 }

@@ -27,6 +27,8 @@ public sealed interface RetryKey {
     }
 
     /// Returns the key of a reconciliation step that changes the folder.
+    ///
+    /// @throws IllegalArgumentException if the step only updates the folder index or proposes a change
     static RetryKey of(Step step) {
         return switch (step) {
             case Step.Create(Entry entry, var _) -> of(entry.id());
@@ -38,6 +40,8 @@ public sealed interface RetryKey {
         };
     }
 
+    /// Returns all retry keys that belong to a catalog entry: first the key of the entry itself, and then the key
+    /// of each local file that represents the entry.
     static Stream<RetryKey> all(EntryId id, FolderIndex index) {
         return Stream.concat(Stream.of(of(id)), index.of(id).stream().map(record -> of(record.inode())));
     }

@@ -103,7 +103,8 @@ public final class CommitIntake {
         admit(takenBytes);
     }
 
-    /// Like [#admitAll], after a plan. Keeps as many permits as are needed for the queued files to stay in memory.
+    /// Like [#admitAll], after a plan. Keeps as many permits as are needed for the queued files to stay in
+    /// memory.
     public void admitMore() {
         long surplus = backlog.queue().inlineBytes() + BYTES_MAX - HeapBudget.INCOMING_CONTENTS.bytes();
         boolean isFull = backlog.queue().size() > 0

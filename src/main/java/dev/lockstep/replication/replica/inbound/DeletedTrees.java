@@ -108,7 +108,8 @@ public final class DeletedTrees implements TurnTaker {
                 && path.equals(observation.path(top.diskName()));
     }
 
-    /// Returns whether all other changes up to the deletion are in the folder, so that no ordering rule can apply.
+    /// Returns whether all other changes up to the deletion are in the folder, so that no ordering rule can
+    /// apply.
     private boolean hasNoPredecessor() {
         IncomingChanges incoming = trees.incoming();
         return trees.backlog().isComplete()

@@ -57,6 +57,8 @@ public record NeededContents(FolderTrees trees, ContentStore contents, StepRetri
         }
     }
 
+    /// Returns whether the download of the entry's file content was already requested. That is the case if the
+    /// previous reconciliation plan held back this entry, and the content has not changed since.
     boolean wasRequested(Entry entry) {
         return trees.incoming()
                 .held(entry.id())

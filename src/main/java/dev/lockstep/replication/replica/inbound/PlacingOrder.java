@@ -55,7 +55,8 @@ public final class PlacingOrder {
     private final SlowFiles<EntryId> longFiles;
     private final UnplannedChanges<EntryId> unplanned = new UnplannedChanges<>();
 
-    /// The entries that are blocked by a problem of their own, by path. Other entries may be waiting for them.
+    /// The entries that are blocked by a problem of their own, by path. Other entries may be waiting
+    /// for them.
     private Map<RelativePath, EntryId> causes = new HashMap<>();
 
     private OptionalLong nextNanos = OptionalLong.empty();
@@ -72,6 +73,8 @@ public final class PlacingOrder {
         this.longFiles = new SlowFiles<>(peers::fetchingSpeed);
     }
 
+    /// Returns the nanoseconds until the changes that are held back have to be checked again. Returns
+    /// [Long#MAX_VALUE] if no timer is needed.
     long restNanos() {
         return nextNanos.isEmpty() ? Long.MAX_VALUE : Math.max(0, nextNanos.getAsLong() - clock.getAsLong());
     }
@@ -107,6 +110,8 @@ public final class PlacingOrder {
                 .filter(cause -> !cause.equals(id));
     }
 
+    /// Returns whether the entry is held back by a lasting problem, or is waiting for backlog entries that did
+    /// not fit into memory.
     boolean isBlocked(EntryId id) {
         return incoming.held(id)
                 .map(one -> one.hold().cause().reason())
@@ -275,7 +280,8 @@ public final class PlacingOrder {
             return true;
         }
 
-        /// Marks an entry as still pending, because writing it has failed or needs a further reconciliation step.
+        /// Marks an entry as still pending, because writing it has failed or needs a further reconciliation
+        /// step.
         void failed(OrderPass.Turn<Lacking> turn, HoldReason reason) {
             hold(turn, Objects.requireNonNull(order).failed(turn, reason));
         }
@@ -286,12 +292,16 @@ public final class PlacingOrder {
             }
         }
 
+        /// Returns whether the entry's name or content still differs from the catalog after a successful
+        /// reconciliation step.
         boolean needsAnotherStep(Lacking lacking) {
             IndexRecord record =
                     lacking.step() instanceof Step.OnItem ? trees.index().main(lacking.id()) : null;
             return lacking.entry() != null && record != null && changes.isPending(lacking.entry(), record);
         }
 
+        /// Ends the evaluation of the ordering rules, and stores which changes are held back.
+        ///
         /// @param isQuiet true if the steps that ran have created no directory and freed no name
         /// @return whether another reconciliation plan may be able to run more steps
         boolean end(boolean isQuiet) {

@@ -131,6 +131,8 @@ public final class ContentCopies {
         return isCopying(content) && !isCopied(content) ? Optional.of(HoldReason.COPYING) : Optional.empty();
     }
 
+    /// Moves a file content to the head of the queue for copying to the voters. Does nothing if copying has
+    /// already started.
     void hurry(Content.File content) {
         Copy copy = waiting.get(content.digest());
         if (copy != null) {
@@ -309,6 +311,8 @@ public final class ContentCopies {
         return copying.containsKey(content) || nowNanos - one.atNanos() < RETRIED_NANOS;
     }
 
+    /// Returns the files that could not be copied to a majority of the voters for lack of disk space. The result
+    /// is sorted by path, and has at most `limit` elements.
     public List<Problem> lackingFreeSpace(int limit) {
         Map<RelativePath, Problem> files = new TreeMap<>();
         refused.values().forEach(one -> files.put(one.path(), new Problem(one.path(), one.reason())));

@@ -26,6 +26,7 @@ final class EarlierProposals {
     private final Consumer<IndexRecord> changed;
     private final Map<OperationId, ProposalRecord> undecided = new LinkedHashMap<>();
 
+    /// @param changed is called for each file of a proposal once the outcome of the proposal is known
     EarlierProposals(NodeId node, FolderTrees trees, Outcomes records, Consumer<IndexRecord> changed) {
         this.trees = trees;
         this.node = node;
@@ -72,6 +73,8 @@ final class EarlierProposals {
         return trees.catalog().read(view -> view.outcomes(proposal.receipt()));
     }
 
+    /// Writes the outcomes to the folder index if they belong to a proposal from a previous run. Commits of other
+    /// proposals are ignored.
     void answered(Receipt answered, List<Outcome> outcomes) {
         ProposalRecord late = undecided.get(answered.operation());
         if (late != null && !outcomes.isEmpty() && late.receipt().matches(answered)) {
@@ -85,6 +88,7 @@ final class EarlierProposals {
         List.copyOf(undecided.values()).forEach(late -> decided(late, storedOutcomes(late)));
     }
 
+    /// @param outcomes empty if the proposal never took effect, or if the catalog no longer stores its outcomes
     private void decided(ProposalRecord late, List<Outcome> outcomes) {
         undecided.remove(late.operation());
         for (int i = 0; i < late.changes().size(); i++) {

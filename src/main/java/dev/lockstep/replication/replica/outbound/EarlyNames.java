@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Selects the renames and deletions that may be proposed while files are still unread, see [Disk#areNamesDue]. A name
 /// must not become free on the other nodes, or lead to an incomplete directory, only because of an unread file.
 record EarlyNames(FolderIndex index, Observation observation, CloseOrder order, UnscannedFiles unscanned) {
+    /// Returns whether the item was renamed, and the rename has to wait for unread files.
     boolean isRenameIncomplete(Item item, IndexRecord record, boolean isOrdered) {
         return observation.areNamesDue()
                 && !record.diskName().equals(item.diskName())

@@ -39,6 +39,8 @@ final class Lineup {
 
     private final Map<Inode, List<Integer>> emptiedBy = new HashMap<>();
 
+    /// The result of [#arrange].
+    ///
     /// @param groups the groups to propose, in order
     /// @param blocked the files that the ordering rules allow, but that depend on a change that is held back
     record Arranged(List<List<Step.ProposedChange>> groups, Set<Inode> blocked) {}
@@ -172,6 +174,8 @@ final class Lineup {
                     .anyMatch(change -> append(planned.size() + taken.size(), List.of(change)));
         }
 
+        /// Returns whether the change creates a directory under a free name, in a parent that is already
+        /// committed.
         private boolean mayGoAhead(Step.ProposedChange change) {
             if (!(change.change() instanceof Change.Put put && put.content().isDirectory())) {
                 return false;

@@ -138,6 +138,8 @@ public final class LocalChangeFacts {
             completeSequence = observation.isComplete() ? scans.lastSequence() : completeSequence;
         }
 
+        /// Returns the pending changes of files. They are followed by placeholders for file versions that
+        /// were deleted or renamed before this node could read them.
         List<PendingChange<Inode>> changes() {
             List<PendingChange<Inode>> all = new ArrayList<>(changes.values());
             all.addAll(events.skipped());
@@ -158,6 +160,8 @@ public final class LocalChangeFacts {
             return Optional.ofNullable(closed.get(file));
         }
 
+        /// Returns whether the file's change, such as a rename, may be proposed before a majority of the voters
+        /// has the file's content.
         boolean mayProposeWithoutContent(Inode file) {
             return withoutContent.contains(file);
         }
@@ -362,6 +366,8 @@ public final class LocalChangeFacts {
             changes.put(record.inode(), reason.map(change::heldBy).orElse(change));
         }
 
+        /// Returns whether another file has taken over the name of the missing file, or the name of a missing
+        /// directory above it.
         private boolean isRetaken(IndexRecord gone) {
             Inode directory = gone.diskName().directory();
             Boolean isAbove = retaken.get(directory);

@@ -139,6 +139,9 @@ record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Bac
         }
     }
 
+    /// Updates the folder index according to the outcome of a change.
+    ///
+    /// @param entry the entry that the file belongs to after the change
     private void record(ProposalRecord.RecordedChange part, EntryId entry, Revision revision) {
         if (part.agreed().size() > 1) {
             // Free all names first, because one file of the change may have taken the name of another.

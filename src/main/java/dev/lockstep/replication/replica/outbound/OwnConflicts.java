@@ -55,6 +55,9 @@ final class OwnConflicts {
         }
     }
 
+    /// Proposes the deletion of a conflict copy if the copy is redundant.
+    ///
+    /// @return whether the deletion was proposed
     private boolean delete(EntryId copy, ConflictCause cause) {
         Optional<Change> deletion = catalog.read(view -> OutdatedCopies.deletion(view, cause, copy));
         if (deletion.isPresent()) {

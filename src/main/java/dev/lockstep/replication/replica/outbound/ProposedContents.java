@@ -32,6 +32,9 @@ public record ProposedContents(
         ContentCopies copies,
         SyncPoints syncPoints,
         BooleanSupplier isUndoing) {
+
+    /// Returns a listener for [ContentCopies]. When a copy ends, the listener schedules the file to be reconciled
+    /// again.
     public static ContentCopies.Ended planningAgain(Scans scans, Backlog backlog) {
         return (agreed, path, failure) -> {
             if (failure != null) {
@@ -78,6 +81,8 @@ public record ProposedContents(
         }
     }
 
+    /// Shortens the time for which the voters keep an uploaded file, after the cluster has accepted the change
+    /// that uses the upload. See [ContentCopies#spend].
     void spendLease(Step.ProposedChange proposed) {
         Optional.ofNullable(putFile(proposed.change())).ifPresent(copies::spend);
     }

@@ -49,6 +49,8 @@ final class UndecidedChanges {
         requests.put(proposed, requested);
     }
 
+    /// Returns the request, such as an API call, that caused a change. Returns null if the change was made in the
+    /// folder.
     @Nullable
     Requested request(Step.ProposedChange proposed) {
         return requests.get(proposed);
@@ -60,6 +62,7 @@ final class UndecidedChanges {
         return requests.remove(proposed);
     }
 
+    /// Writes the committed outcome of a change to the folder index.
     void decided(Step.ProposedChange proposed, Outcome outcome, long sentNanos) {
         if (!proposed.agreed().isEmpty()) {
             IndexRecord first = proposed.agreed().getFirst();
@@ -70,6 +73,8 @@ final class UndecidedChanges {
         FailPoint.DECIDING_RECORDED.pass();
     }
 
+    /// Schedules the files of a change to be reconciled again after the outcome has arrived. A file that may have
+    /// been modified since it was read is also scanned again.
     void planAgain(Step.ProposedChange proposed) {
         for (IndexRecord agreed : proposed.agreed()) {
             changed(agreed, !hasKeptEntry(agreed));

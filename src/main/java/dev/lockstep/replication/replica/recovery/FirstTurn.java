@@ -39,6 +39,8 @@ public final class FirstTurn {
         return isCaughtUp;
     }
 
+    /// Runs a task once work on the folder has started and the first scan is queued. If that has already
+    /// happened, the task runs immediately.
     public void afterBegin(Runnable task) {
         if (hasBegun) {
             task.run();

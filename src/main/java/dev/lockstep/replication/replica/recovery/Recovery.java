@@ -93,6 +93,7 @@ public final class Recovery implements TurnTaker {
         return afterPowerLoss == null;
     }
 
+    /// Returns whether a worker is examining files that a power loss may have damaged.
     public boolean isExamining() {
         AfterPowerLoss loss = afterPowerLoss;
         return loss != null && loss.isReading();

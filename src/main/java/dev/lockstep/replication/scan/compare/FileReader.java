@@ -73,6 +73,7 @@ record FileReader(FolderRoot root, Xattrs xattrs, int inlineBytesMax) {
         }
     }
 
+    /// Returns the earlier versions of the file that are shorter than the current version, shortest first.
     private static List<Content.File> shorter(Set<Content> earlier, Stamp now) {
         return earlier.isEmpty()
                 ? List.of()

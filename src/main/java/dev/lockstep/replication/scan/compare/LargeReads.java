@@ -26,6 +26,8 @@ public final class LargeReads {
     /// The finished reads. Each is kept until its path is compared with the folder index again.
     private final Map<RelativePath, Finished> finished = new HashMap<>();
 
+    /// A completed read.
+    ///
     /// @param nextSequence the sequence number to use for changes that were made after the read began
     public record Finished(long nextSequence, long tookNanos) {}
 

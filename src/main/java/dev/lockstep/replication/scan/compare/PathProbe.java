@@ -113,6 +113,7 @@ public final class PathProbe {
         return inode;
     }
 
+    /// Returns the directory that was compared or probed at the path in this round, or null if there is none.
     public @Nullable Inode directoryAt(RelativePath path) {
         Inode compared = scanner.directoryAt(path);
         return compared == null ? directories.get(path) : compared;

@@ -54,7 +54,10 @@ public final class PendingNames {
         }
     }
 
-    /// @param closing the position in the order of local changes; null unless the file can be queued for scanning
+    /// The next name to visit.
+    ///
+    /// @param closing for a regular file that can be queued for scanning, its position in the order of local
+    ///     changes; null for other names
     public record Next(Name name, @Nullable Completion closing) {}
 
     public PendingNames(HeapBounds bounds) {
@@ -91,6 +94,8 @@ public final class PendingNames {
         directories.add(name);
     }
 
+    /// Returns the position of a file in the order of local changes, or null if the name was not added as a
+    /// regular file.
     @Nullable
     Completion closing(Name name) {
         return closings.get(name);
@@ -119,10 +124,12 @@ public final class PendingNames {
         return new Next(nextDirectories.next(), null);
     }
 
+    /// Returns whether the name has not been visited yet and was listed as a directory.
     public boolean hasDirectory(Name name) {
         return isLeft(name, directories, nextDirectories);
     }
 
+    /// Returns whether the name has not been visited yet and was listed as something other than a directory.
     public boolean hasFile(Name name) {
         Completion closing = closings.get(name);
         return isLeft(name, others, nextOthers)

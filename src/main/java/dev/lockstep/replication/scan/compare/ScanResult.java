@@ -40,5 +40,6 @@ public sealed interface ScanResult {
     /// The path can never be replicated, for example because it is a socket.
     record Unsupported(String reason) implements ScanResult {}
 
+    /// The path cannot be read at present.
     record Unreadable(String reason) implements ScanResult {}
 }

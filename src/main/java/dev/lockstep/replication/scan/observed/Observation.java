@@ -187,11 +187,15 @@ public final class Observation implements Disk {
         return CHANGE_BYTES + IndexRecord.variableHeapBytes(item.diskName(), item.content(), item.attributes());
     }
 
+    /// Returns the number of files that are new or differ from their index record.
     public int items() {
         return differing.size();
     }
 
-    /// Sets [#areRenamesKnown] and [#isComplete], and returns whether either has become true.
+    /// Records how far the scan has progressed: whether all renames have been seen ([#areRenamesKnown]), and
+    /// whether all changes have been scanned ([#isComplete]).
+    ///
+    /// @return whether either value has changed from false to true
     public boolean setKnown(boolean areRenames, boolean isEverything) {
         boolean isMore = (areRenames && !areRenamesKnown) || (isEverything && !isComplete);
         areRenamesKnown = areRenames;
@@ -199,6 +203,7 @@ public final class Observation implements Disk {
         return isMore;
     }
 
+    /// Returns the files in a directory that are new or differ from their index record.
     public List<Inode> differingIn(Inode directory) {
         return List.copyOf(byDirectory.getOrDefault(directory, Set.of()));
     }
@@ -392,6 +397,8 @@ public final class Observation implements Disk {
         survivors.add(file);
     }
 
+    /// Returns the files that were kept on disk although a commit deleted their catalog entries (see
+    /// [#addSurvivor]). Some of the files may have been committed as new entries since.
     public Set<Inode> survivors() {
         return Collections.unmodifiableSet(survivors);
     }

@@ -15,7 +15,8 @@ public final class SnapshotLoading {
     /// current log entry is applied. Loading never starts if Ratis failed to move the snapshot file into the
     /// snapshot directory.
     private static final long UNTAKEN_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /// The maximum wait for the previous snapshot to load. The leader gives up after 30 seconds, and sends it again.
+    /// The maximum wait for the previous snapshot to load. The leader gives up after 30 seconds and resends the
+    /// snapshot.
     private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long POLL_MILLIS = 100;
 

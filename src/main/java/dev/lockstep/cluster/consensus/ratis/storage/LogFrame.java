@@ -6,7 +6,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes the payload of a log entry: one byte that says whether the entry holds a command, then the command.
+/// Encodes the payload of a log entry: one byte that says whether the entry holds a command, followed by the
+/// command.
 public final class LogFrame {
     private static final byte NOTHING = 0;
     private static final byte COMMAND = 1;
