@@ -6,7 +6,7 @@
   <groupId>dev.lockstep</groupId>
   <artifactId>lockstep</artifactId>
   <!-- Use scripts/build/version.sh to change the version here, in the Helm chart and in the Kubernetes manifest. -->
-  <version>1.2.0</version>
+  <version>1.3.0-SNAPSHOT</version>
   <name>Lockstep</name>
   <description>A folder that is the same on every node.</description>
   <licenses>

@@ -137,7 +137,7 @@ spec:
         kubernetes.io/os: linux
       containers:
         - name: node
-          image: "lockstep:1.2.0"
+          image: "lockstep:1.3.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           args: [pod]
           env:
@@ -173,7 +173,7 @@ spec:
           volumeMounts:
             - {name: directory, mountPath: /srv}
         - name: volumes
-          image: "lockstep:1.2.0"
+          image: "lockstep:1.3.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           args:
             - volumes
@@ -274,7 +274,7 @@ template:
     priorityClassName: system-node-critical
     containers:
       - name: guard
-        image: "lockstep:1.2.0"
+        image: "lockstep:1.3.0-SNAPSHOT"
         imagePullPolicy: IfNotPresent
         command: [sleep, infinity]
         resources:
