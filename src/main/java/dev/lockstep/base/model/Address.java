@@ -16,6 +16,8 @@ public record Address(String host, int port) {
     private static final Pattern HALF = Pattern.compile(":?(?<port>\\d{1,5})|(?<host>[A-Za-z0-9._-]+"
             + "|[0-9A-Fa-f:]*::[0-9A-Fa-f]{0,4}|([0-9A-Fa-f]{1,4}:){7}[0-9A-Fa-f]{1,4}):?");
 
+    /// @throws IllegalArgumentException if the host is empty or has invalid characters, or the port is out of
+    ///     range
     public Address {
         if (!HOST.matcher(host).matches() || port < 0 || port > 65535) {
             throw new IllegalArgumentException("not a valid address (expected host:port): " + host + ":" + port);

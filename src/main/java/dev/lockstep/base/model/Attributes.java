@@ -56,6 +56,7 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group, 
         return mode & DIRECTORY_BITS;
     }
 
+    /// Returns a copy in which the setgid and sticky bits ([#DIRECTORY_BITS]) are replaced by `bits`.
     public Attributes withDirectoryBits(int bits) {
         return bits == directoryBits()
                 ? this

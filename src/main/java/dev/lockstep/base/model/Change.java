@@ -11,6 +11,7 @@ import java.util.Set;
 /// comparing the folder with the catalog (the cluster's list of files). The node then proposes the change to the
 /// cluster.
 public sealed interface Change {
+    /// Returns the first nested change if this is a [Conditional], and this change otherwise.
     default Change first() {
         return this instanceof Conditional(var _, List<Change> changes) ? changes.getFirst() : this;
     }

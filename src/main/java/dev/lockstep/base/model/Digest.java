@@ -14,6 +14,7 @@ public record Digest(Bytes bytes) implements Comparable<Digest> {
     private static final int SHA_256_BYTES = 32;
     private static final MessageDigest FRESH = fresh();
 
+    /// @throws IllegalArgumentException if the algorithm or the length is unknown
     public Digest {
         if (bytes.size() != SHA_256_BYTES + 1 || bytes.at(0) != SHA_256) {
             throw new IllegalArgumentException("the digest has an unknown algorithm or length: " + bytes);

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 public record Name(Bytes bytes) implements Comparable<Name> {
     public static final int BYTES_MAX = 255;
 
+    /// @throws IllegalArgumentException if the name is not valid on Linux, or is `.` or `..`
     public Name {
         if (!isValid(bytes)) {
             throw new IllegalArgumentException("not a valid file name: " + Escaped.of(bytes));

@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 public record NodeId(String value) implements Comparable<NodeId> {
     private static final Pattern FORM = Pattern.compile("[a-z0-9][a-z0-9._-]{0,62}");
 
+    /// @throws IllegalArgumentException if the value is not a valid node name
     public NodeId {
         if (!FORM.matcher(value).matches()) {
             throw new IllegalArgumentException(

@@ -121,6 +121,7 @@ public final class RelativePath implements Comparable<RelativePath> {
         return depth;
     }
 
+    /// @throws IllegalStateException if this path is the root
     public RelativePath parent() {
         if (parent == null) {
             throw new IllegalStateException("the root path has no parent");
@@ -128,6 +129,7 @@ public final class RelativePath implements Comparable<RelativePath> {
         return parent;
     }
 
+    /// @throws IllegalStateException if this path is the root
     public Name name() {
         if (name == null) {
             throw new IllegalStateException("the root path has no name");

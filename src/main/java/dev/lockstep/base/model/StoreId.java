@@ -10,6 +10,7 @@ public record StoreId(String value) implements Comparable<StoreId> {
     private static final Pattern FORM = Pattern.compile("[0-9a-f]{16}|[0-9a-f]{32}");
     private static final int KEY_DIGITS = 32;
 
+    /// @throws IllegalArgumentException if the value is not 16 or 32 lower-case hexadecimal digits
     public StoreId {
         if (!FORM.matcher(value).matches()) {
             throw new IllegalArgumentException("invalid store id (expected 16 or 32 hexadecimal digits): " + value);

@@ -14,7 +14,8 @@ import java.util.Optional;
 /// *store*). If several nodes present the secret of one invitation, only the node whose request comes first in
 /// the log is admitted. The catalog records the admission, so the admission survives a restart.
 final class Admissions {
-    /// At this number of unused invitations, a new one replaces the one that would expire first.
+    /// The maximum number of unused invitations. At this limit, a new invitation replaces the invitation that
+    /// would expire first.
     static final int INVITATIONS_MAX = 64;
 
     private Admissions() {}
@@ -32,7 +33,8 @@ final class Admissions {
         return batch.put(Keys.invitation(invite.secret()), Bytes.ofLong(invite.untilMillis()));
     }
 
-    /// Marks the invitation as used. Returns an empty batch if it is unknown or already used.
+    /// Admits a new node, and marks the invitation as used. Returns an empty batch if the invitation is unknown
+    /// or already used.
     static OrderedStore.Batch admit(OrderedStore.Records records, Command.Admit admit) {
         OrderedStore.Batch batch = new OrderedStore.Batch();
         if (invitedUntil(records, admit.secret()).isPresent()) {

@@ -208,6 +208,9 @@ public final class Catalog implements AutoCloseable {
             return new RelativePath(List.copyOf(names));
         }
 
+        /// Builds the [EntryPath] for `name` in the directory `parent`. Proposed changes use this type for
+        /// their paths.
+        ///
         /// @param parent an existing directory, or the root
         public EntryPath entryPath(EntryId parent, Name name) {
             List<EntryPath.Ancestor> steps = new ArrayList<>();
@@ -355,7 +358,8 @@ public final class Catalog implements AutoCloseable {
             return new HistoryReader(records).end(id);
         }
 
-        /// Searches the [#versions] of a path for a revision.
+        /// Searches the [#versions] of a path for a revision. Returns the history record of the revision, or
+        /// empty if there is none.
         public Optional<HistoryRecord> history(RelativePath path, Revision revision) {
             return new HistoryReader(records)
                     .at(path, find(path).orElse(null), revision)
@@ -765,12 +769,14 @@ public final class Catalog implements AutoCloseable {
         }
     }
 
-    /// Estimates the size of the file that [Pinned#writeTo] would write. Thread-safe, and takes no lock.
+    /// Estimates the size of the file that [Pinned#writeTo] would write. This method is thread-safe and takes no
+    /// lock.
     public long estimatedSnapshotBytes() {
         return SnapshotFile.estimatedBytes(summary);
     }
 
-    /// Returns a frozen view of the current state without copying it. Only the applying thread may call this.
+    /// Returns a frozen view of the current state, without copying the data. Only the thread that applies commits
+    /// may call this.
     public Pinned pin() {
         return new Pinned(summary.appliedIndex(), store.pin());
     }

@@ -78,7 +78,8 @@ public final class CatalogAsOf {
         return undone.cursor(null);
     }
 
-    /// Returns the entries that are not reverted, because another node changed them after the selected node.
+    /// Returns the entries that are not reverted because another node has changed them too. This applies only if
+    /// the changes of a single node are being undone, and the other node's change came later.
     public Cursor<EntryId> disputed() {
         return disputed.cursor();
     }
@@ -167,7 +168,8 @@ public final class CatalogAsOf {
 
     // --- reading ---
 
-    /// Returns the encoded entry as it was before a journal record's change, or null if the change created it.
+    /// Returns the encoded entry as it was before the change that a journal record describes. Returns null if
+    /// that change created the entry.
     private @Nullable Bytes before(Revision line) {
         Bytes stored = now.records().get(Keys.journal(line.logIndex(), line.position()));
         if (stored == null) {
@@ -210,7 +212,8 @@ public final class CatalogAsOf {
                     yield line == null ? now.records().get(key) : before(line);
                 }
                 case Keys.CHILD -> child(key);
-                // A `LATEST` record describes the current revision, so it does not apply to an earlier state.
+                // A `LATEST` record describes the current revision, so it is hidden for an entry that is shown in
+                // an earlier state.
                 case Keys.LATEST ->
                     undone.get(Keys.id(key)) == null ? now.records().get(key) : null;
                 default -> now.records().get(key);

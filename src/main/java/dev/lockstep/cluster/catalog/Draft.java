@@ -139,7 +139,8 @@ final class Draft {
         CatalogName catalogName = CatalogName.of(entry);
         Entry resident =
                 !links.containsKey(catalogName) && entry.equals(storedEntry(entry.id())) ? entry : child(catalogName);
-        // A move of several entries may already have given this entry's old name to another entry.
+        // A move of several entries may already have given this entry's old name to another entry. Do not free
+        // the name then.
         if (resident != null && resident.id().equals(entry.id())) {
             links.put(catalogName, Optional.empty());
         }

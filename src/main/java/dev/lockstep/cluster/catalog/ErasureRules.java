@@ -21,12 +21,14 @@ import java.util.stream.Stream;
 /// Applies one erasure command by adding its effects to a batch. Only the thread that applies commits may use
 /// this class.
 record ErasureRules(OrderedStore.Records records, OrderedStore.Batch batch, long logIndex, ErasureProgress before) {
-    /// At this number of recorded erasures, a new one replaces the oldest.
+    /// The maximum number of recorded erasures. At this limit, a new erasure replaces the record of the oldest
+    /// erasure.
     private static final int ERASURES_MAX = 10_000;
 
     private static final int PATH_DIGESTS_MAX = 1_000;
 
-    /// This limit is far above the size of any cluster. A member sends a discarded confirmation again.
+    /// The maximum number of stored confirmations, in which members report that they have finished an erasure.
+    /// The limit is far above the size of any cluster. If a confirmation is discarded, the member sends it again.
     private static final int CONFIRMED_MAX = 256;
 
     ErasureRules(OrderedStore.Records records, OrderedStore.Batch batch, long logIndex) {

@@ -83,8 +83,9 @@ final class History {
                 records.put(key, HistoryCodec.withoutPath(required(records.get(key))));
             }
             if (record.what() == HistoryRecord.What.RELEASED) {
-                // Without this key, a lagging node would take the removal of the ignored file for a deletion,
-                // and would delete the file from its folder.
+                // The file left the catalog because of an ignore rule, and this key records that fact.
+                // Without the key, a lagging node would assume a deletion, and would delete the file from its
+                // folder.
                 records.put(Keys.released(id), Bytes.EMPTY);
             }
         }

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Stores a [JournalLine] for each entry that a commit has changed, and removes the oldest journal records. Only
 /// the thread that applies commits may use this class.
 final class Journal {
-    /// Journal records are removed in batches of at least this size, because each removal needs a scan.
+    /// The minimum number of journal records that are removed together. Removals are batched because each needs a
+    /// database scan.
     private static final int REMOVED_MIN = 256;
 
     /// The key at which the search for the oldest journal records starts. A search from the first key would be
@@ -184,7 +185,8 @@ final class Journal {
         return first.size();
     }
 
-    /// Erases the given journal records, skipping any that were already removed.
+    /// Erases the given journal records, skipping any that were already removed. Returns the new range of the
+    /// journal.
     Extent erase(SortedSet<Revision> lines, OrderedStore.Records stored, OrderedStore.Batch batch, Extent before) {
         long left = before.lines();
         for (Revision line : lines) {
@@ -227,7 +229,9 @@ final class Journal {
                 .build());
     }
 
-    /// See [Catalog.View#journal].
+    /// Returns the journal records of the commits after a log index, in log order.
+    ///
+    /// @param limit the number of records to return. The result can be longer, because a commit is never split
     static List<JournalLine> read(OrderedStore.Records records, long after, int limit) {
         List<JournalLine> lines = new ArrayList<>();
         long[] weight = {0};
@@ -270,7 +274,8 @@ final class Journal {
                         present(line.getAfter()).map(RecordCodec::entry)));
     }
 
-    /// Returns the encoded entry as it was before a journal record's change, or empty if the change created it.
+    /// Returns the encoded entry as it was before the change that a journal record describes, or empty if the
+    /// change created the entry.
     static Optional<Bytes> before(Bytes stored) {
         return decode(stored, line -> present(line.getBefore()));
     }

@@ -25,7 +25,8 @@ import java.util.TreeMap;
 public final class NameHistory {
     public static final int RECORDS_MAX = 1_000;
 
-    /// A document is followed through at most this many renames, because each needs a pass over the journal.
+    /// The maximum number of renames through which the history of a document is followed. Each rename requires
+    /// another pass over the whole journal.
     private static final int RENAMES_MAX = 8;
     /// Two operations, such as a rename and a deletion, count as one save if they are at most this far apart.
     private static final long SAVE_MILLIS = 60_000;
@@ -194,7 +195,8 @@ public final class NameHistory {
         return tenures;
     }
 
-    /// Searches the journal for entries in any directory that were moved or removed under one of these names.
+    /// Searches the journal for entries that were moved or removed while they had one of the given names. The
+    /// search covers all directories.
     private Map<CatalogName, List<Tenure>> ended(List<Name> names) {
         Map<CatalogName, List<Tenure>> ended = new HashMap<>();
         Journal.forEachDeparture(view.records(), (before, logIndex) -> {

@@ -418,7 +418,8 @@ record Rules(Draft tree, NameRules names, Revision now) {
         }
     }
 
-    /// Gives a moved entry an unused name. Nothing changes if the entry had that name and directory before.
+    /// Gives a moved entry an unused name. If the entry had the same name and directory before the move, nothing
+    /// changes.
     private void settle(Entry entry, CatalogName catalogName) {
         if (catalogName.equals(CatalogName.of(entry))) {
             tree.put(entry);

@@ -71,6 +71,7 @@ record Summary(
         return new Summary(appliedIndex, nextId, entries, conflictCopies, digest, history, fileBytes, extent);
     }
 
+    /// @throws IllegalStateException if the record is damaged
     static Summary decode(Bytes stored) {
         return RecordCodec.stored(
                 "summary",

@@ -54,6 +54,7 @@ public record MemberChange(Member member, Standing standing, List<StoreId> stayi
         /// The member votes but has no copy of the folder. If a witness is elected as the leader, it hands over
         /// the leadership as soon as a server has all log entries.
         WITNESS,
+        /// The member is removed from the cluster.
         GONE;
 
         public boolean isReader() {

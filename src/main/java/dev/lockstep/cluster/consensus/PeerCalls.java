@@ -30,7 +30,8 @@ public interface PeerCalls extends AutoCloseable {
         /// A placeholder for a key that is not known yet. No real key has this digest.
         public static final StoreId ANYBODY = new StoreId("0".repeat(32));
 
-        /// Returns a target that accepts any node and key at the address, so its answers are not authenticated.
+        /// Returns a target that accepts any node at the address, with any key. The answers of that node are
+        /// not authenticated.
         public static Target anybodyAt(Address address) {
             return new Target(Optional.of(ANYBODY), address);
         }
@@ -81,7 +82,8 @@ public interface PeerCalls extends AutoCloseable {
         }
     }
 
-    /// Thrown when the caller is not permitted to make a call. The refusing node also logs a warning.
+    /// Thrown when the caller is not permitted to make a call. The node that refuses the call also logs a
+    /// warning.
     final class Refused extends CodedException {
         public Refused(String reason) {
             this(ErrorCode.REFUSED, reason);

@@ -4,7 +4,8 @@ import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.LostStore;
 import dev.lockstep.base.model.NodeId;
 
-/// Thrown when this node has to exit because the cluster has removed it. The message is for the administrator.
+/// Thrown when the cluster has removed this node from its members, so that the node has to exit. The message is
+/// meant for the administrator.
 public final class RemovedFromCluster extends LostStore {
     public RemovedFromCluster(NodeId node) {
         super(

@@ -85,6 +85,7 @@ public final class CongestionWindow {
         return inFlightBytes < bytes() || (flights == 1 && inFlightBytes < 10 * roundTripBytes);
     }
 
+    /// Returns the current size of the window in bytes.
     public synchronized int bytes() {
         long roundTrip = roundTripNanos.getAsLong();
         double seconds = (double) (roundTrip + Math.max(MARGIN_NANOS, roundTrip / 2)) / SECOND;

@@ -108,6 +108,7 @@ public record Departure(
         return Optional.of("the other servers are still copying its files").filter(_ -> isPreparing());
     }
 
+    /// Returns the other voters.
     public List<Member> staying() {
         return members.voters().stream()
                 .filter(one -> !one.store().equals(leaving.store()))

@@ -168,7 +168,8 @@ public record FolderMarker(UUID cluster, NodeId node, StoreId store, Optional<Pa
         return isDirectory ? FolderRoot.HIDDEN.child(Name.of(FILE)) : FolderRoot.HIDDEN;
     }
 
-    /// The file is written under a temporary name and then renamed, so that it appears atomically.
+    /// Writes the marker as a file. The file is written under a temporary name and then renamed, so that the
+    /// marker appears atomically.
     private void writeFile(FolderRoot folder, FolderRoot state) throws IOException {
         RelativePath file = file(folder);
         FolderRoot from = file.depth() == 1 ? state : folder;

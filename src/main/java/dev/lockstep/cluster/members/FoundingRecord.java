@@ -31,6 +31,7 @@ public record FoundingRecord(UUID cluster, long attempt, List<Member> members) {
         return Identity.encode(cluster, members) + ATTEMPT + attempt + "\n";
     }
 
+    /// @throws IOException if the text is not a founding record
     public static FoundingRecord decode(String text) throws IOException {
         try {
             long attempt = Long.parseLong(Identity.value(text, ATTEMPT).orElse("1"));
@@ -50,7 +51,8 @@ public record FoundingRecord(UUID cluster, long attempt, List<Member> members) {
         return new Peers(addresses);
     }
 
-    /// Returns whether the same node created both records, and `other` is the older one.
+    /// Returns whether this founding record replaces `other`. This is the case if the same node created both
+    /// records, and `other` is the older record.
     boolean isNewerThan(FoundingRecord other) {
         return members.getFirst().store().equals(other.members.getFirst().store()) && attempt > other.attempt;
     }

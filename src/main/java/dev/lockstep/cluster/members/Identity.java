@@ -63,6 +63,7 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
                 .map(line -> line.substring(key.length()));
     }
 
+    /// @throws IOException if the text is not a founding record
     static UUID cluster(String record) throws IOException {
         String text = value(record, "cluster ")
                 .orElseThrow(
@@ -109,6 +110,7 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
         }
     }
 
+    /// @throws StartRefused if this identity belongs to a different node than the one in `home`
     public void requireOf(NodeHome home) throws StartRefused {
         if (!self.node().equals(home.node())) {
             throw new StartRefused("the state directory " + home.state() + " belongs to " + self.node() + ", not to "
@@ -116,7 +118,8 @@ public record Identity(UUID cluster, Member self, List<Member> members, int repl
         }
     }
 
-    /// Returns whether a current or former member, as far as this node knows, created the invitation.
+    /// Returns whether a current or former member of this cluster created the invitation, as far as this node
+    /// knows.
     public boolean isInvitedBy(Invitation invitation, Path state) throws IOException {
         return MemberList.has(members, invitation.member())
                 || MemberAddresses.open(new DurableFiles(), state)

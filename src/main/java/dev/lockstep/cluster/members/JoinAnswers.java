@@ -92,6 +92,7 @@ public record JoinAnswers(
         return shown;
     }
 
+    /// Compares each file and directory that a joining node has listed with the cluster's catalog.
     private Wire.PlanAnswer plan(Wire.PlanRequest request) throws IOException {
         requireInvited(Messages.copy(request.getSecret()));
         Optional<IgnoreRules> rules = request.getKnowsIgnored() ? agreedRules() : Optional.empty();

@@ -36,8 +36,8 @@ public final class KeyFile {
 
     private KeyFile() {}
 
-    /// The file is opened without a prior existence check, because `Files.exists` ignores the Linux
-    /// capabilities that give the service read access.
+    /// Reads the key. The file is opened without a prior existence check, because `Files.exists` ignores the
+    /// Linux capabilities that give the service read access.
     ///
     /// @return empty if the key file does not exist
     static Optional<NodeKey> read(Path state) throws IOException {

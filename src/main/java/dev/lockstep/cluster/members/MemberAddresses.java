@@ -47,7 +47,8 @@ public final class MemberAddresses {
     public static final String EXCHANGE = "cluster.addresses";
     private static final String FILE = "addresses";
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
-    /// The probe runs during an incoming call, so its timeout is shorter than that of the call.
+    /// The timeout for probing a member's old address. The probe runs during an incoming call, so this timeout is
+    /// shorter than the timeout of that call.
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -176,7 +177,8 @@ public final class MemberAddresses {
                 AddressBook.Line line = new AddressBook.Line(Address.parse(one.getAddress()), one.getSince());
                 AddressBook.Line known = book.lines().get(member);
                 Member own = self;
-                // Only an address that the member itself has announced is checked, not an administrator's correction.
+                // The check for a clone applies only to an address that the member itself has announced. An
+                // administrator's correction is always accepted.
                 boolean isMove = known != null
                         && line.since() >= known.since()
                         && line.since() % START == 0

@@ -73,27 +73,34 @@ public final class Members implements FoundingAnswers.MemberView {
         lost.enter(this);
     }
 
+    /// Returns the voting members.
     @Override
     public List<Member> list() {
         return consensus.members().voters();
     }
 
+    /// Returns the voters that have a copy of the folder.
     public List<Member> servers() {
         return consensus.members().servers();
     }
 
+    /// Returns the witness, which is the voter without a copy of the folder.
     public Optional<NodeId> witness() {
         return consensus.members().witness().map(Member::node);
     }
 
+    /// Returns the members that receive every log entry but do not vote yet.
     public List<Member> learners() {
         return consensus.members().learners();
     }
 
+    /// Returns the readers. A reader is a member that receives the log but does not vote, unless [VoterSlots]
+    /// promotes it.
     public List<Member> readers() {
         return consensus.members().readers();
     }
 
+    /// Returns the members that have a copy of the folder: the servers and the readers.
     public List<Member> withFolder() {
         MemberList now = consensus.members();
         return now.all().stream()
@@ -126,12 +133,14 @@ public final class Members implements FoundingAnswers.MemberView {
         return formats;
     }
 
-    /// Asks the members, and returns those that are known to be unable to read a format. This method blocks.
+    /// Returns the members that are known to be unable to read the command format `format`. This method queries
+    /// the members and blocks.
     public List<NodeId> unableToRead(int format) throws InterruptedException {
         formats.ask(questions);
         return formats.olderThan(format).stream().map(Member::node).toList();
     }
 
+    /// Returns the operations that prepare for taking a voter's machine away.
     public Handover handover(Departure.Survey survey) {
         return new Handover(this, consensus, catalog, questions, survey);
     }
@@ -176,7 +185,8 @@ public final class Members implements FoundingAnswers.MemberView {
     /// member's folder is left unchanged. The member can never rejoin with the same state directory.
     ///
     /// @param isForced whether to continue even if the quorum or the last copies of files would be lost
-    /// @return see [RemovalRun#losses]
+    /// @return a human-readable description of each risk that was accepted by forcing the removal, such as losing
+    ///     files or the quorum
     /// @throws IOException if the change cannot be made now; it is safe to retry
     public List<String> remove(NodeId node, boolean isForced, Departure.Survey survey)
             throws IOException, InterruptedException {
@@ -198,7 +208,8 @@ public final class Members implements FoundingAnswers.MemberView {
     ///
     /// @param command the command to run on the returning server. It is empty in a cluster without keys, where
     ///     the server's usual start command is enough
-    /// @param losses see [RemovalRun#losses]
+    /// @param losses a human-readable description of each risk that was accepted by forcing the replacement, such
+    ///     as losing files or the quorum
     /// @param advice advice about the options of `command`, to show to the administrator
     public record Replaced(Optional<String> command, List<String> losses, Optional<String> advice) {}
 
@@ -256,7 +267,8 @@ public final class Members implements FoundingAnswers.MemberView {
                         + " again");
     }
 
-    /// Sets the address of a member that cannot announce its new address itself.
+    /// Sets the address of a member manually. This is needed if the member cannot announce its new address
+    /// itself.
     public void moved(NodeId node, Address now) throws IOException {
         addresses.correct(required(node).store(), now);
     }

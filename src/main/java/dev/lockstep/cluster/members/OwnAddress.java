@@ -22,7 +22,8 @@ public final class OwnAddress {
 
     private OwnAddress() {}
 
-    /// Returns the source address of the default route, or else the machine's only address.
+    /// Returns the source address of the default route or, if there is no default route, the machine's only
+    /// address.
     ///
     /// @throws InvalidConfiguration if the machine has no address, or has several addresses to choose from
     public static Address usual() throws InvalidConfiguration {
@@ -77,12 +78,14 @@ public final class OwnAddress {
         }
     }
 
-    /// The name of the network interface is included only if the IP address alone would be ambiguous.
+    /// Converts an IP address to an [Address]. The name of the network interface is included only if the IP
+    /// address alone would be ambiguous.
     private static Address written(InetAddress address) {
         String host = address.getHostAddress().replaceFirst("(^|:)0(:0)+(:|$)", "::");
         return new Address(address.isLinkLocalAddress() ? host : host.replaceFirst("%.*", ""), PORT);
     }
 
+    /// Returns the wildcard address, which covers all addresses of this machine.
     public static Address everywhere(int port) {
         return new Address("0.0.0.0", port);
     }

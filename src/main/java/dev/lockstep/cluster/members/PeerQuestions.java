@@ -98,7 +98,9 @@ public record PeerQuestions(Member self, PeerCalls calls, Supplier<List<Member>>
         return asked;
     }
 
-    /// Like [#askAll], but waits, and returns the answers that arrived before the timeout.
+    /// Sends a request to all members that `addressees` supplies, and waits for their answers.
+    ///
+    /// @return the answers that arrived before the timeout
     public Map<NodeId, Bytes> answers(String method, Bytes request, Duration timeout) throws InterruptedException {
         Map<NodeId, Bytes> answers = new TreeMap<>();
         for (Map.Entry<NodeId, CompletableFuture<Bytes>> one :

@@ -53,6 +53,7 @@ public record Peers(SortedMap<NodeId, Address> addresses) {
                         + " To start a node that was set up by `lockstep init` or `lockstep join`, use --config FILE");
     }
 
+    /// @throws IllegalArgumentException if the node is not one of the peers
     public Address of(NodeId node) {
         Address address = addresses.get(node);
         if (address == null) {

@@ -36,7 +36,8 @@ public final class VoterSlots {
 
     /// A node that has a copy of the folder and may change it, as a voter or as a reader.
     public interface Applicant {
-        /// Returns whether the node wants to fill a free slot, which requires [Promotion#hasJoined].
+        /// Returns whether the node wants to fill a free slot. That requires that it has finished joining, see
+        /// [Promotion#hasJoined].
         boolean isEligible();
 
         /// Called repeatedly with the role that the member list gives the node, so that the node can store it.
@@ -49,7 +50,8 @@ public final class VoterSlots {
         this.calls = calls;
     }
 
-    /// A server that is still catching up already counts as a voter.
+    /// Returns whether there are fewer than three voters. A server that is still catching up already counts as a
+    /// voter.
     static boolean isAnyFree(MemberList members) {
         return members.voters().size()
                         + members.learners().size()
@@ -84,6 +86,7 @@ public final class VoterSlots {
         return Optional.of(ROUND);
     }
 
+    /// Answers a reader's [#ASK] request by promoting the reader to a voter.
     public Bytes answer(StoreId caller) throws IOException, InterruptedException {
         var _ = Futures.await(give(caller), CHANGE_TIMEOUT);
         return Bytes.EMPTY;

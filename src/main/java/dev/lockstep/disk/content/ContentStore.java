@@ -55,6 +55,8 @@ public final class ContentStore {
     private final CopyLeases leases = new CopyLeases();
     private final StagedContents staged;
 
+    /// Creates a store that keeps its files in the directories `staged` and `history` below `state`.
+    ///
     /// @param state the directory below which the files are kept. This is normally the state directory. It is the
     ///     replicated folder if the state directory is on another file system
     public ContentStore(
@@ -82,6 +84,7 @@ public final class ContentStore {
         return erasable;
     }
 
+    /// Returns the in-memory cache of small file contents, which may not be on disk yet.
     public InlineContents inline() {
         return inline;
     }
@@ -158,6 +161,7 @@ public final class ContentStore {
         files.remember(digest, state.stat(files.stagedPath(digest)));
     }
 
+    /// Writes the bytes to a new temporary file and returns its path. If the write fails, the file is removed.
     private RelativePath writePart(Digest digest, Bytes content) throws IOException {
         RelativePath part = files.partPath(digest);
         try (FileHandle file = state.createExclusive(part, 0600)) {
@@ -248,6 +252,7 @@ public final class ContentStore {
         }
     }
 
+    /// Sets the callback that frees disk space when a file does not fit on the disk.
     public void setReclaimer(AvailableSpace.Reclaimer maker) {
         reservations.setReclaimer(maker);
     }
@@ -310,7 +315,10 @@ public final class ContentStore {
         });
     }
 
-    /// Like [#stagePrivately], but leaves [Receiver#finish] to the caller. Returns null if the content is missing.
+    /// Copies file data that this node already has into a new receiver. Unlike [#stagePrivately], this method
+    /// leaves the call of [Receiver#finish] to the caller.
+    ///
+    /// @return null if this node does not have the content
     public @Nullable Receiver receiveOwn(Content.File content) throws IOException {
         try (OpenContent source = open(content.digest(), ContentCheck.BY_CALLER)) {
             if (source == null) {
@@ -332,6 +340,7 @@ public final class ContentStore {
 
     // --- history ---
 
+    /// Writes the content of a small file to the history, unless the history already has that content.
     public void keepHistory(Digest digest, Bytes content) throws IOException {
         if (state.stat(files.historyPath(digest)) != null) {
             return;
@@ -395,7 +404,8 @@ public final class ContentStore {
         return inline.get(digest) != null || isOnDisk(digest);
     }
 
-    /// Like [#isStored], but does not search the memory.
+    /// Returns whether this node has the file content on disk. Searches the same locations as [#isStored], except
+    /// memory.
     public boolean isOnDisk(Digest digest) throws IOException {
         // Another thread may move the content between two of these checks. The history is checked last, because
         // contents move from the other locations into the history.
@@ -405,7 +415,9 @@ public final class ContentStore {
                 || prefixes.has(digest);
     }
 
-    /// Returns null if this node does not have the content, or if the content is damaged.
+    /// Opens the file content with this digest, wherever this node stores it.
+    ///
+    /// @return null if this node does not have the content, or if the content is damaged
     public @Nullable OpenContent open(Digest digest, ContentCheck check) throws IOException {
         return switch (check) {
             case NONE -> openFirst(digest, (path, _) -> state.stat(path) != null);
@@ -420,6 +432,8 @@ public final class ContentStore {
         return open == null ? null : open.verified(digest);
     }
 
+    /// Returns an object that opens many file contents one after another. It is faster than [#open] if the files
+    /// are requested in the order of their entry ids.
     public NeighbouringFiles neighbours() {
         return inFolder.neighbours(this);
     }
@@ -485,7 +499,9 @@ public final class ContentStore {
         return own == null ? inFolder.openBeginning(path, content) : own;
     }
 
-    /// Copies a content into an empty file and verifies the copy. Returns false if it is missing or damaged.
+    /// Copies stored file data into the empty file `target`, and verifies the copy.
+    ///
+    /// @return false if the content is missing or damaged
     public boolean copyTo(Content.File content, FileHandle target) throws IOException {
         try (OpenContent source = open(content.digest(), ContentCheck.STORED_FILES)) {
             if (source == null || source.sizeBytes() != content.sizeBytes()) {

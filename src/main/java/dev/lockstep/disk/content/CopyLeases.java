@@ -37,7 +37,8 @@ public final class CopyLeases {
         return claimed.contains(content);
     }
 
-    /// Cancels any pending removal of this node's copy. Call this before confirming the copy to a peer.
+    /// Cancels any pending removal of this node's copy of a file content. Call this before confirming to a peer
+    /// that this node has the content.
     public void renew(Digest content) {
         synchronized (observers) {
             for (Observer one : observers) {
@@ -46,7 +47,8 @@ public final class CopyLeases {
         }
     }
 
-    /// Each background loop that removes unneeded copies must have its own observer.
+    /// Creates an observer, which detects when a peer asks for a stored copy again. Each background loop that
+    /// removes unneeded copies must have its own observer.
     public Observer newObserver() {
         synchronized (observers) {
             observers.add(new Observer());
@@ -75,7 +77,8 @@ public final class CopyLeases {
             }
         }
 
-        /// Runs the action that removes a copy, unless `renew` was called for it since the last [#observe].
+        /// Runs the action that removes a stored file copy. Does nothing if a peer has asked for the copy
+        /// again (see `renew`) since the last call of [#observe].
         public void end(Digest content, Io.Action ending) throws IOException {
             synchronized (observers) {
                 if (unrenewed.remove(content)) {

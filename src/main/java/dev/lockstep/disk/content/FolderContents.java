@@ -47,6 +47,8 @@ public final class FolderContents {
         this.inline = inline;
     }
 
+    /// Opens a file in the folder that has this digest. Returns null if no such file is known, or if all known
+    /// files have been modified since.
     @Nullable
     OpenContent open(Digest digest) throws IOException {
         OpenContent pending = openProposed(digest);
@@ -69,7 +71,8 @@ public final class FolderContents {
         return record == null || !record.content().equals(content) ? null : openHeld(record);
     }
 
-    /// Opens the file that was passed to [#propose], unless it has been modified since.
+    /// Opens the locally changed file that a pending proposal has registered for this digest. Returns null if
+    /// there is no such file, if the file is a database, or if the file has been modified since.
     @Nullable
     OpenContent openProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
@@ -123,13 +126,15 @@ public final class FolderContents {
         return folder.stay();
     }
 
-    /// Returns whether a pending proposal of this content only appends, so that peers need only the new bytes.
+    /// Returns whether the file content with this digest belongs to a pending proposal that only appends to a
+    /// file. Peers then need only the appended bytes.
     public boolean isGrown(Digest digest) {
         ProposedFile own = proposed.get(digest);
         return own != null && own.grownAt().isPresent();
     }
 
-    /// Fsyncs the file that was passed to [#propose], if there is one.
+    /// Fsyncs the locally changed file that a pending proposal has registered for this digest. Does nothing if
+    /// there is no such file.
     public void syncProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
         if (own == null) {
@@ -145,12 +150,15 @@ public final class FolderContents {
         }
     }
 
+    /// Returns the size of the locally changed file that a pending proposal has registered for this digest.
+    /// Returns 0 if there is no such file.
     long proposedBytes(Digest digest) {
         ProposedFile own = proposed.get(digest);
         return own == null ? 0 : own.stamp().sizeBytes();
     }
 
-    /// Returns whether this node is proposing a file with this digest, or still copying it to peers.
+    /// Returns whether this node is currently proposing a file with this digest. This includes the time in which
+    /// the file is copied to peers.
     public boolean isProposed(Digest digest) {
         return proposed.containsKey(digest);
     }
@@ -167,21 +175,27 @@ public final class FolderContents {
                 .map(own -> own.grownAt().orElse(own.path()));
     }
 
+    /// Returns the mode and mtime of the locally changed file that a pending proposal has registered for this
+    /// digest.
     public Optional<Attributes> proposedAttributes(Digest digest) {
         return Optional.ofNullable(proposed.get(digest)).map(own -> own.stamp().attributes());
     }
 
+    /// Returns whether, according to the folder index, the file at this path has this digest. A live database
+    /// never counts.
     public boolean isAt(RelativePath path, Digest digest) {
         return index.byContent(digest, CANDIDATES_MAX).stream()
                 .anyMatch(held -> path.equals(index.path(held)) && !isLiveDatabase(held));
     }
 
+    /// Returns whether, according to the folder index, the local file of this catalog entry has this content.
     public boolean isRecorded(EntryId entry, Content content) {
         IndexRecord record = index.main(entry);
         return record != null && record.content().equals(content);
     }
 
-    /// Selects the regular files whose index record is missing or has a different content.
+    /// Selects the catalog entries whose local file is missing or has a different content, according to the
+    /// folder index. Only entries for regular files are returned.
     public List<Entry> unrecorded(List<Entry> entries) {
         Map<EntryId, IndexRecord> records =
                 index.mains(entries.stream().map(Entry::id).toList());
@@ -204,6 +218,9 @@ public final class FolderContents {
         return Io.orElse(() -> record != null && record.content().equals(content) && isUnchanged(record), false);
     }
 
+    /// Opens the file at a path in the folder.
+    ///
+    /// @return null if there is no regular file at that path
     public @Nullable OpenContent openAt(RelativePath path) throws IOException {
         Stamp stamp = folder.stat(path);
         return stamp == null || stamp.kind() != Kind.FILE ? null : openAt(folder, path, stamp);

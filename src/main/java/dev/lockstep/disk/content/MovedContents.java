@@ -52,6 +52,7 @@ public final class MovedContents {
         }
     }
 
+    /// Returns the stat data of a regular file or symlink, or null for any other item.
     private static @Nullable Stamp movable(FolderRoot from, RelativePath source, DirectoryItem item)
             throws FolderException {
         Stamp stamp = item.isNameable() ? from.stat(source.child(item.name())) : null;

@@ -49,7 +49,8 @@ public final class OldContents {
         this.history = history;
     }
 
-    /// Call this before a content that was never in the folder is moved from staging to the history.
+    /// Records that a file content was never written to the folder. Call this before the file is moved from the
+    /// staging directory to the history.
     synchronized void markUnplaced(Digest digest) {
         forgetExpired();
         unplaced.remove(digest);
@@ -115,7 +116,8 @@ public final class OldContents {
         }
     }
 
-    /// Returns the history file that has exactly this content, or else a path that does not exist.
+    /// Returns the path of the history file that contains exactly the data with this digest, and no further
+    /// bytes. If there is no such file, returns a path that does not exist.
     RelativePath path(Digest digest) throws IOException {
         RelativePath own = history.child(Name.of(digest.toString()));
         return state.stat(own) != null ? own : Objects.requireNonNullElse(prefixes.whole(digest), own);

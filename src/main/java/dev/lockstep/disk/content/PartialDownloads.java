@@ -41,6 +41,7 @@ public record PartialDownloads(FolderRoot state, RelativePath staged) {
         return begun;
     }
 
+    /// Removes a partial download, for example because the file is complete or no longer needed.
     public void drop(Digest digest) throws IOException {
         state.unlinkIfThere(path(digest));
     }

@@ -60,6 +60,7 @@ public final class Receiver implements AutoCloseable {
         }
     }
 
+    /// A callback that runs after the received file has been renamed to its final name.
     @FunctionalInterface
     interface Finished {
         void as(Digest digest) throws IOException;
@@ -67,6 +68,8 @@ public final class Receiver implements AutoCloseable {
 
     record Remains(PartialDownloads partialDownloads, RefusedContents refusals, Fingerprints fingerprints) {}
 
+    /// Creates a receiver that writes to `file`.
+    ///
     /// @param part the temporary name that the file has until it is finished
     Receiver(
             FileHandle file,
@@ -112,7 +115,8 @@ public final class Receiver implements AutoCloseable {
         new OpenFile(file, bytes, null).read(0, bytes, this::keep);
     }
 
-    /// Like [#write], but only hashes the bytes, because the file already has them, as after [#beginWith].
+    /// Like [#write], for bytes that the file already has at this offset, for example from [#beginWith]. The
+    /// bytes are hashed but not written.
     public void keep(ByteBuffer bytes) throws IOException {
         long before = received;
         received += bytes.remaining();
@@ -255,7 +259,8 @@ public final class Receiver implements AutoCloseable {
     /// Sets the mode and mtime that the file will probably need in the folder. This saves system calls later,
     /// when the file is moved into the folder. Call this after [#verify].
     public void prepare(Attributes attributes) throws IOException {
-        // The node still has to read the file, and later opens it for writing to notify file watchers.
+        // The owner must keep read and write permission. This node still has to read the file. The node also
+        // opens the file for writing later, to notify file watchers.
         if ((attributes.mode() & OWNER_READS_AND_WRITES) == OWNER_READS_AND_WRITES) {
             file.setMode(attributes.mode());
         }

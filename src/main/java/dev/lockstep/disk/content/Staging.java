@@ -64,6 +64,8 @@ public final class Staging {
     /// The extended attributes to set on the file that is currently being staged.
     private LocalAttributes kept = LocalAttributes.NONE;
 
+    /// Creates the staging area for one run of the node.
+    ///
     /// @param beside the staging directory on the same disk as the root of the folder
     /// @param incarnation a counter of this node's starts, which keeps file names unique across restarts
     public Staging(Location beside, ContentStore contents, FolderIndex index, long incarnation, Owners owners) {
@@ -112,6 +114,8 @@ public final class Staging {
         return other;
     }
 
+    /// Returns the extended attributes of an existing file that are not replicated. The replicated attributes are
+    /// taken from the new revision instead.
     private static LocalAttributes localOnly(Location at, IndexRecord old) throws IOException {
         LocalAttributes all = at.root().localAttributes(at.path());
         return all == null || all.isEmpty()
@@ -127,7 +131,8 @@ public final class Staging {
         return label;
     }
 
-    /// Returns whether a new file has the inode number and birth time of a deleted file in the folder index.
+    /// Returns whether a new file could be mistaken for a deleted file in the folder index, because both have the
+    /// same inode number and birth time.
     private boolean isNumberKnown(Stamp made) {
         return index.record(new Inode(made.device(), made.inode(), made.birthNanos(), 0)) != null;
     }
@@ -190,6 +195,7 @@ public final class Staging {
         return beside.child(Name.of(TREE + directory.id().value() + "-" + incarnation + "." + ++count));
     }
 
+    /// Returns the staging directory that is on the same disk as the given location.
     private Location directory(Location of, long device) throws IOException {
         return device == Inode.ROOT.device() || !of.isInFolder()
                 ? beside
@@ -199,7 +205,8 @@ public final class Staging {
                         false);
     }
 
-    /// Returns another unused temporary path next to a staged file, for that file or the one that it replaces.
+    /// Returns another unused temporary path next to a staged file. The path can hold either the staged file or
+    /// the file that is being replaced.
     public Location another(Location staged) {
         StagedName name = StagedName.parse(staged.path().name()).orElseThrow();
         return staged.directory().child(name.with(nextUnique()).toName());
@@ -243,8 +250,9 @@ public final class Staging {
         if (inline != null && staysOpen(entry, isExchanged)) {
             return writeOpen(entry, inline, at, like);
         }
-        // After a crash, a half-written file at `at` would be mistaken for a user's edit, because the
-        // later swap moves the user's file to that path.
+        // Write the file under another name first. After a crash, a half-written file at `at` would be
+        // mistaken for a user's edit. The reason is that the later swap moves the user's file from the folder
+        // to `at`.
         Location part = isExchanged ? at.directory().child(Name.of(PART + incarnation + "." + count)) : at;
         Stamp stamp = write(entry, file, inline, part, like);
         if (stamp != null && isExchanged) {
@@ -257,6 +265,7 @@ public final class Staging {
         return stamp == null ? null : new Staged(at, stamp, false);
     }
 
+    /// A task that copies local file data to a staging directory on another disk.
     public final class Copy {
         private final EntryId entry;
         private final Content.File content;
@@ -315,7 +324,8 @@ public final class Staging {
         }
     }
 
-    /// An executable is never kept open, because Linux refuses to run a file that is open for writing.
+    /// Returns whether the staged file should stay open until it has been renamed into the folder. An executable
+    /// is never kept open, because Linux refuses to run a file that is open for writing.
     private static boolean staysOpen(Entry entry, boolean isExchanged) {
         return !isExchanged && (entry.attributes().mode() & EXECUTABLE) == 0;
     }
@@ -332,6 +342,7 @@ public final class Staging {
         }
     }
 
+    /// Applies the replicated attributes to a downloaded file, unless the file already has these attributes.
     private Staged adopt(Entry entry, Location at, boolean isExchanged, Stamp like) throws IOException {
         // A read-only file cannot be opened for writing.
         FileHandle file =
@@ -358,6 +369,8 @@ public final class Staging {
         return finish(entry, target, made, like);
     }
 
+    /// Applies the replicated attributes to an open file, and returns the new stat data.
+    ///
     /// @param now the current owner, group and ACLs of the file
     private Stamp finish(Entry entry, FileHandle target, Stamp now, Stamp like) throws IOException {
         giveExtended(entry, now, target);

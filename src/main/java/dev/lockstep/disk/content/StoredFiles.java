@@ -42,6 +42,7 @@ public final class StoredFiles {
     private final PartialDownloads partialDownloads;
     private final AtomicLong parts = new AtomicLong();
     private final Fingerprints fingerprints = new Fingerprints();
+    /// The stat data of the files that are known to match their digests.
     private final VerifiedStamps checked = new VerifiedStamps();
     /// The verifications of large files that are in progress. Other threads wait for the running verification
     /// instead of reading the same file again. This matters because peers retry slow requests.
@@ -66,7 +67,8 @@ public final class StoredFiles {
         return fingerprints;
     }
 
-    /// Returns whether a staged file is unchanged since it was verified, so that it need not be read again.
+    /// Returns whether a file in the staging directory has been verified and is unchanged since then. If so,
+    /// [StagedContents#take] does not have to read the file.
     boolean isStagedAndRead(Digest digest) throws IOException {
         Stamp stamp = state.stat(stagedPath(digest));
         return stamp != null && checked.contains(digest, stamp);
@@ -87,7 +89,10 @@ public final class StoredFiles {
                 });
     }
 
-    /// Returns whether a displaced file matches `content`. The result is cached for its hard link in the history.
+    /// Verifies the digest of a file that was moved out of the folder. If the history has a hard link to the same
+    /// file, the result is cached for that link too.
+    ///
+    /// @return whether the file matches `content`
     public boolean verifyDisplaced(FileHandle file, Stamp stamp, Content.File content) throws IOException {
         Io.Supplier<Boolean> read = () -> {
             boolean isRight = new Content.File(
@@ -159,6 +164,7 @@ public final class StoredFiles {
         return found;
     }
 
+    /// Returns the digests of the history files that were found to be damaged since the last call.
     public Set<Digest> takeLost() {
         Set<Digest> taken = new HashSet<>(lost);
         lost.removeAll(taken);
@@ -249,7 +255,8 @@ public final class StoredFiles {
                 && !state.ownedByProcess(stamp).equals(stamp);
     }
 
-    /// Nobody must be able to run an outdated program with the privileges of its owner.
+    /// Clears the set-user-ID and set-group-ID bits, so that nobody can run an outdated program with the
+    /// privileges of its owner.
     private void removeSetIdBits(RelativePath displaced, Stamp stamp) throws FolderException {
         if ((stamp.mode() & SET_ID) != 0) {
             state.chmod(displaced, stamp.mode() & ~SET_ID);
@@ -258,7 +265,8 @@ public final class StoredFiles {
 
     // --- leftovers ---
 
-    /// Removes the partial files of a killed process, but passes large ones to [PartialDownloads] to be resumed.
+    /// Removes partial files that a killed process left behind. Large partial files are passed to
+    /// [PartialDownloads], so that their transfers can be resumed.
     public void removeParts() throws IOException {
         state.forEachItem(staged, item -> {
             String name = item.name().bytes().toUtf8();

@@ -80,6 +80,7 @@ final class UndoneIndex {
                 : null;
     }
 
+    /// Removes the index record for a digest if the backup copy no longer exists.
     void removeIfStale(Digest digest) throws IOException {
         if (find(digest) == null) {
             state.unlinkIfThere(recordPath(digest));

@@ -23,6 +23,7 @@ final class ClockTick {
         return different == TRIALS ? 0 : tick(file);
     }
 
+    /// Writes one byte to the file, and returns how far its ctime has advanced.
     private static long nextChange(FileHandle file) throws FolderException {
         long before = file.stamp().ctimeNanos();
         file.write(ByteBuffer.wrap(new byte[] {1}), 0);

@@ -19,6 +19,7 @@ public interface FileHandle extends EntryPermissions, AutoCloseable {
     /// Returns the current stat data of the open file. The link count is zero if the file has been deleted.
     Stamp stamp() throws FolderException;
 
+    /// Like [#stamp], but also reads the access control lists.
     Stamp stampWithLists() throws FolderException;
 
     /// Returns the extended attributes of the file, or null if they cannot be read.

@@ -20,6 +20,8 @@ public final class FolderException extends CodedException {
         return new FolderException(errno, operation + " " + path, errno.text() + " (errno " + number + ")");
     }
 
+    /// Creates an exception for a failure that does not come from the kernel, but from Lockstep or a simulated
+    /// disk.
     public static FolderException of(Errno errno, String operation, Object path) {
         return new FolderException(errno, operation + " " + path, errno.text());
     }
@@ -28,6 +30,7 @@ public final class FolderException extends CodedException {
         return errno;
     }
 
+    /// Throws this exception again, unless it has one of the reasons that the caller handles.
     public void rethrowUnless(Errno... handled) throws FolderException {
         if (!List.of(handled).contains(errno)) {
             throw this;

@@ -112,6 +112,7 @@ public final class Inotify implements AutoCloseable {
         return addWatch(PathBytes.of(directory.toAbsolutePath()), directory, MASK);
     }
 
+    /// Watches a directory only for the rename events [#MOVED_FROM] and [#MOVED_TO].
     public int watchRenames(Path directory) throws FolderException {
         return addWatch(PathBytes.of(directory.toAbsolutePath()), directory, MOVED_FROM | MOVED_TO | ONLY_DIRECTORY);
     }
@@ -160,6 +161,7 @@ public final class Inotify implements AutoCloseable {
         }
     }
 
+    /// Whether the kernel's event queue is empty.
     public boolean isEmpty() {
         return events.use((scratch, number) -> {
             MemorySegment struct = scratch.struct().fill((byte) 0);
@@ -208,6 +210,7 @@ public final class Inotify implements AutoCloseable {
         return decoded;
     }
 
+    /// Makes a waiting [#read] return.
     public void wake() {
         long _ = wake.use((scratch, number) -> {
             scratch.struct().set(ValueLayout.JAVA_LONG, 0, 1L);

@@ -60,7 +60,10 @@ final class NativeFileHandle implements FileHandle {
         this.numbers = numbers;
     }
 
-    /// Opens the regular file behind an `O_PATH` descriptor. Returns a descriptor, or a negated errno.
+    /// Opens the regular file that the `O_PATH` descriptor `place` refers to.
+    ///
+    /// @param access the open flags; 0 opens the file for reading
+    /// @return a descriptor, or a negated errno
     static int reopen(Scratch scratch, int place, int access) {
         return open(scratch, place, scratch.putDescriptor(place), access);
     }
@@ -88,6 +91,7 @@ final class NativeFileHandle implements FileHandle {
         return ProcWriters.programs(deviceStamp());
     }
 
+    /// Returns the stat data with the kernel's device number instead of Lockstep's stable disk number.
     Stamp deviceStamp() throws FolderException {
         return Statx.of(descriptor, Statx::stamp);
     }

@@ -113,6 +113,8 @@ public final class NativeFolderRoot implements FolderRoot {
         return Statx.of(descriptor, Statx::uniqueMount);
     }
 
+    /// Returns the stat data of the root, with the kernel's device number instead of Lockstep's stable disk
+    /// number.
     private Stamp deviceStamp() throws FolderException {
         return Statx.of(descriptor, Statx::stamp);
     }
@@ -650,7 +652,9 @@ public final class NativeFolderRoot implements FolderRoot {
         }));
     }
 
-    /// Runs `action` on the open parent directory. Returns its result, or the negated errno of the failed open.
+    /// Opens the parent directory of `path`, and runs `action` with its descriptor.
+    ///
+    /// @return the result of `action`, or the negated errno if the parent cannot be opened
     private long atParent(Scratch scratch, RelativePath path, IntToLongFunction action) {
         requireNamed(path);
         if (path.depth() == 1) {

@@ -29,6 +29,7 @@ final class Statx {
 
     private Statx() {}
 
+    /// Reads the stat data of `path` into [Scratch#struct()].
     static int read(Scratch scratch, int directory, long path) {
         return read(scratch, directory, path, NO_FOLLOW);
     }

@@ -176,6 +176,8 @@ public final class IgnoreRules implements IgnoredPaths {
         return new IgnoreRules(rules, problems);
     }
 
+    /// Returns the result for a rules file that is too large. The result has no rules, and [#problems] reports
+    /// the reason.
     public static IgnoreRules tooLarge() {
         return new IgnoreRules(
                 List.of(), List.of("the file is larger than " + BYTES_MAX + " bytes, so none of its rules apply"));

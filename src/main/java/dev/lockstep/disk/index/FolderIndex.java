@@ -246,7 +246,8 @@ public final class FolderIndex implements AutoCloseable {
         return found;
     }
 
-    /// Returns the main record and the spare records of a catalog entry.
+    /// Returns all index records for a catalog entry. These are the main record, and a spare record for each
+    /// additional local file that represents the same entry.
     public List<IndexRecord> of(EntryId id) {
         List<IndexRecord> all =
                 new ArrayList<>(hasSpares ? found(key(SPARE, id.value()), Integer.MAX_VALUE) : List.of());
@@ -554,6 +555,8 @@ public final class FolderIndex implements AutoCloseable {
         return before;
     }
 
+    /// Removes the outdated lookup keys when the record of a file is replaced. Keys that are also valid for the
+    /// new record are kept.
     private void removeKeys(@Nullable IndexRecord before, @Nullable IndexRecord next) {
         if (before == null) {
             return;

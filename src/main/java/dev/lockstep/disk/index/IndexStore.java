@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 public interface IndexStore extends AutoCloseable {
     byte @Nullable [] get(byte[] key);
 
-    /// Returns the values of the keys that exist, in any order.
+    /// Like [#get], for several keys.
+    ///
+    /// @return the values of the keys that exist, in any order
     List<byte[]> getAll(List<byte[]> keys);
 
     /// Passes each record whose key begins with `prefix` to the visitor, in key order. Stops when the visitor

@@ -90,7 +90,8 @@ final class Accounts {
         return id == 0 ? "" : account(id).name();
     }
 
-    /// Returns the name under which an id is replicated.
+    /// Returns the name under which an id is replicated. An id without a name is replicated as a number, such as
+    /// `+1001`.
     ///
     /// @return the name. If the cluster replicates owners by name, the result is empty for root and after a
     ///     failed lookup

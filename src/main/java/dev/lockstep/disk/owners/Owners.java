@@ -55,6 +55,9 @@ public final class Owners {
     private volatile Set<String> unsetBefore = Set.of();
     private volatile boolean wereCompared;
 
+    /// @param clock a monotonic clock in nanoseconds
+    /// @param isByNumber whether the cluster currently replicates owners by number
+    /// @param selection returns which extended attributes the cluster currently replicates
     public Owners(LongSupplier clock, BooleanSupplier isByNumber, Supplier<AttributeSelection> selection) {
         this.xattrs = new Xattrs(selection);
         this.isByNumber = isByNumber;
@@ -177,6 +180,7 @@ public final class Owners {
                 .filter(_ -> AccessLists.in(listed).equals(numbered));
     }
 
+    /// Whether the owner, the group, and all users and groups in the access control lists are numeric ids.
     public static boolean hasNumbersOnly(Attributes agreed) {
         return Accounts.isNumber(agreed.owner())
                 && Accounts.isNumber(AccessLists.groupIn(agreed.group()))
@@ -318,6 +322,8 @@ public final class Owners {
         return owned.allowing(wanted.mode(), "");
     }
 
+    /// Whether a file already has the wanted modification time, and the owner and permissions that [#give] would
+    /// set.
     public boolean isGiven(Attributes wanted, Stamp now, Stamp like) {
         return now.mode() == wanted.mode()
                 && now.mtimeNanos() == wanted.mtimeNanos()
@@ -368,7 +374,10 @@ public final class Owners {
 
     // --- owners that could not be set ---
 
-    /// Records for `lockstep status` how the owners, ACLs and extended attributes differ from the replicated ones.
+    /// Compares the owner, group, access control lists and extended attributes on disk with the replicated
+    /// values. Any differences are recorded for `lockstep status`.
+    ///
+    /// @param file the name of the file, for the message
     public void compare(Attributes agreed, Stamp left, Name file) {
         if (unset.size() >= UNSET_MAX) {
             return;

@@ -73,6 +73,7 @@ public record ExpectedMounts(Machine machine, Path record, Path fstab) {
                         .map(point -> unmounted(point, "remove the line for this mount point from " + fstab)));
     }
 
+    /// @throws StartRefused if [#obstacle] reports that a disk is not mounted
     public void require(NodeHome home) throws StartRefused {
         Optional<String> obstacle = obstacle(home);
         if (obstacle.isPresent()) {

@@ -25,7 +25,10 @@ public record Machine(Path proc, String fileNameEncoding) {
         return new Machine(Path.of("/proc"), System.getProperty("sun.jnu.encoding", "unknown"));
     }
 
-    /// Identifies a directory on this machine. The device number may change at a reboot.
+    /// Identifies a directory on this machine.
+    ///
+    /// @param device the device number of the directory's file system, which may change at a reboot
+    /// @param inode the inode number of the directory
     public record DirectoryId(String device, String inode) {}
 
     /// Returns an id that changes at every boot. Tests can override it with the system property [#BOOT_ID].

@@ -43,6 +43,7 @@ public record Places(Path fstab) {
                 () -> lines().stream().flatMap(line -> mount(line).stream()).toList(), List.of());
     }
 
+    /// Returns the bind mounts that `lockstep place` has added to one folder.
     public List<Mount> of(Path folder) {
         return all().stream()
                 .filter(place -> Io.orElse(() -> Files.isSameFile(folder, place.folder()), false))

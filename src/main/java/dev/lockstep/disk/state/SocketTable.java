@@ -45,10 +45,12 @@ public record SocketTable(Machine machine) {
                 .findFirst();
     }
 
+    /// The user whose process listens on a port.
     public OptionalInt listener(int port) {
         return listeners(port).mapToInt(Socket::user).findFirst();
     }
 
+    /// Returns the inodes of the sockets that listen on a port.
     List<Long> listening(int port) {
         return listeners(port).map(Socket::inode).toList();
     }

@@ -32,6 +32,8 @@ public record Conflicts(Catalog catalog, Edits edits) {
         BOTH
     }
 
+    /// A request to resolve a conflict.
+    ///
     /// @param copyRevision the revision of the conflict copy that the user saw
     /// @param fileRevision the revision of the original file that the user saw; empty if that file did not exist
     public record Settlement(RelativePath copy, Revision copyRevision, Optional<Revision> fileRevision, Keep keep) {}
@@ -74,6 +76,7 @@ public record Conflicts(Catalog catalog, Edits edits) {
                 file.map(entry -> FolderHistory.sizeBytes(entry.content())).orElse(null));
     }
 
+    /// Returns the path of the original file of a conflict copy.
     private static RelativePath wanted(RelativePath copy) {
         return copy.parent().child(name(ConflictMark.wanted(copy.name())));
     }
@@ -82,6 +85,7 @@ public record Conflicts(Catalog catalog, Edits edits) {
         return new Name(Bytes.wrap(latin.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
+    /// Returns the original entry of a conflict copy, or empty if no other entry has the original name.
     static Optional<Entry> original(Catalog.View view, Entry copy) {
         return Optional.ofNullable(view.child(copy.parent(), name(ConflictMark.wanted(copy.name()))))
                 .filter(entry -> !entry.id().equals(copy.id()));
@@ -89,6 +93,8 @@ public record Conflicts(Catalog catalog, Edits edits) {
 
     // --- resolving ---
 
+    /// Resolves a conflict.
+    ///
     /// @return [WriteResult.Stale] if the copy or the original file has changed since the user saw it
     public WriteResult settle(Settlement settlement, Duration timeout) throws IOException, InterruptedException {
         return edits.make(new Settling(settlement), timeout);

@@ -50,6 +50,7 @@ public record Edits(
     /// directories, and the total length of their paths is quadratic in the depth.
     private static final int NEW_NAMES_MAX = 256;
 
+    /// @param name the user name under which the journal records the changes
     public Edits by(String name) {
         return new Edits(catalog, readPoint, search, store, replica, local, name);
     }
@@ -74,6 +75,8 @@ public record Edits(
         return new ContentPreparation(search, this);
     }
 
+    /// One change that a user has requested. The methods compute the proposal, prepare the file content and
+    /// interpret the outcome.
     interface Edit {
         /// @param view the current catalog, which is valid only during this call
         Intent plan(Catalog.View view);
@@ -96,6 +99,7 @@ public record Edits(
     }
 
     sealed interface Intent {
+        /// @param paths the paths that the change affects
         record Propose(List<RelativePath> paths, Change change) implements Intent {}
 
         /// A preparatory change, such as the creation of parent directories, has to be committed first.
@@ -114,7 +118,8 @@ public record Edits(
         return catalog.walk(reader);
     }
 
-    /// A dry run of [#make]. Returns the proposal that would be sent, or the result if none is needed.
+    /// Performs a dry run of [#make]. Returns the proposal that would be sent, or the result if no proposal is
+    /// needed.
     Intent planOnly(Edit edit) throws InterruptedException {
         return readPoint.linearizable().isEmpty()
                 ? new Intent.Settled(new WriteResult.NotInTime(false))

@@ -58,7 +58,8 @@ public final class EqualCopies {
     private final AtomicBoolean isReviewDue = new AtomicBoolean();
 
     private final AtomicReference<Phase> activity = new AtomicReference<>(Phase.IDLE);
-    /// Only the worker's tasks use this field, and they never run concurrently.
+    /// How far the comparison of conflict copies with their originals has progressed. Only the worker's tasks use
+    /// this field, and they never run concurrently.
     private Position position = START;
 
     private enum Phase {

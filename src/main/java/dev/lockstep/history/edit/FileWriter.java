@@ -75,11 +75,15 @@ public record FileWriter(Edits edits, ContentStore store, InstantSource clock) {
         return timeout.plus(TIME_PER_MEBIBYTE.multipliedBy(sizeBytes >> 20));
     }
 
+    /// Deletes a file or symlink.
+    ///
+    /// @param expected decides whether the current revision may be deleted
     public WriteResult delete(RelativePath path, Predicate<Optional<Revision>> expected, Duration timeout)
             throws IOException, InterruptedException {
         return edits.make(new Removal(path, expected), timeout);
     }
 
+    /// An edit of one file or symlink, which requires that the path has the expected revision.
     abstract static class FileEdit implements Edits.Edit {
         final RelativePath path;
         private final Predicate<Optional<Revision>> expected;
@@ -110,6 +114,8 @@ public record FileWriter(Edits edits, ContentStore store, InstantSource clock) {
             return new Edits.Intent.Settled(why);
         }
 
+        /// Wraps the change in a condition. The change then takes effect only if the path still has the same
+        /// entry and revision as `live`, or is still unused if `live` is empty.
         Edits.Intent propose(EntryPath entryPath, Optional<Entry> live, Change change) {
             Change.Expected asPlanned = Edits.expected(entryPath, live);
             return new Edits.Intent.Propose(List.of(path), new Change.Conditional(List.of(asPlanned), List.of(change)));

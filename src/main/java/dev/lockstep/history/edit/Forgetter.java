@@ -53,6 +53,8 @@ public record Forgetter(Catalog catalog, ReadPoint readPoint, FolderReplica repl
         return forgotten;
     }
 
+    /// @return a cursor over the entries at and below the path, or empty if no entry is left to remove from
+    ///     replication
     private Optional<ReleaseCursor> open(RelativePath path) {
         return catalog.read(
                 view -> rules(view).flatMap(_ -> view.find(path)).map(top -> new ReleaseCursor(top.id(), path)));

@@ -162,6 +162,7 @@ public record MergedText(Bytes bytes, int overlaps, List<Integer> fileLines, Lis
                         || !Collections.disjoint(removed, change.lines()));
     }
 
+    /// Groups the sorted changes, so that overlapping changes are in the same group.
     private static List<List<Hunk>> groups(List<Hunk> hunks, boolean isByRow) {
         List<List<Hunk>> groups = new ArrayList<>();
         Hunk furthest = null;

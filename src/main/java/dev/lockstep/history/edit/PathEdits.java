@@ -25,11 +25,14 @@ import java.util.function.Predicate;
 /// Carries out the API requests that rename or copy a file or directory, or that create or delete a directory.
 /// Thread-safe; the methods block.
 public record PathEdits(Edits edits, LocalObstacles local) {
+    /// The maximum number of entries whose deletions are proposed concurrently.
     private static final int DELETED_TOGETHER = 1_024;
 
     private static final Duration DECISION = Duration.ofSeconds(30);
 
     /// Moves a file, or a directory with all its contents, and creates missing parent directories.
+    ///
+    /// @param expected decides whether the current revision may be moved
     public WriteResult move(
             RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected, Duration timeout)
             throws IOException, InterruptedException {
@@ -38,6 +41,8 @@ public record PathEdits(Edits edits, LocalObstacles local) {
 
     /// Copies a file or symlink with its attributes, and creates missing parent directories. The copy of a
     /// directory is empty. No content is transferred to nodes that already have the original.
+    ///
+    /// @param expected decides whether the current revision may be copied
     public WriteResult copy(
             RelativePath from, RelativePath to, Predicate<Optional<Revision>> expected, Duration timeout)
             throws IOException, InterruptedException {
@@ -108,6 +113,7 @@ public record PathEdits(Edits edits, LocalObstacles local) {
         }
     }
 
+    /// @return the first unsuccessful result, or [WriteResult.Done] if all deletions succeeded
     private WriteResult delete(List<RelativePath> paths, Fence fence) throws IOException, InterruptedException {
         List<Callable<WriteResult>> parts = new ArrayList<>();
         for (int start = 0; start < paths.size(); start += Change.Conditional.CHANGES_MAX) {
@@ -156,6 +162,7 @@ public record PathEdits(Edits edits, LocalObstacles local) {
         }
     }
 
+    /// The base class of the edits that copy or move an existing entry to a new path.
     private abstract class Derivation extends PathEdit {
         final RelativePath from;
         private final Predicate<Optional<Revision>> expected;
@@ -243,6 +250,7 @@ public record PathEdits(Edits edits, LocalObstacles local) {
         }
     }
 
+    /// The conditions for deleting a directory. The components are the parameters of [#deleteDirectory].
     private record Fence(RelativePath directory, Predicate<Optional<Revision>> expected, long until) {}
 
     /// Deletes files, symlinks and empty directories. Directories that still have children are skipped.

@@ -10,6 +10,8 @@ public sealed interface WriteResult {
     /// @param isNew whether the path did not exist before the request
     record Done(RelativePath path, Optional<Revision> revision, boolean isNew) implements WriteResult {}
 
+    /// @param revision the new revision of the file
+    /// @param from the old revision that was restored
     record Restored(RelativePath path, Revision revision, Revision from) implements WriteResult {}
 
     /// The path does not have the expected revision, so nothing was changed.

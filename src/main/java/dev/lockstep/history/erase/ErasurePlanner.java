@@ -30,8 +30,9 @@ final class ErasurePlanner {
     /// each save through a temporary file creates a new entry.
     private final SpillingSet<Long> files;
 
-    /// The checksums (of entry id and content) of the versions that have been counted. Most versions appear both
-    /// in the history and in the journal, and would otherwise be counted twice.
+    /// The checksums of the file versions that have been counted, each computed from the entry id and the
+    /// content. This set prevents double counting, because most versions appear both in the history and in the
+    /// journal.
     private final SpillingSet<Long> versions;
 
     private final SpillingSet<Long> contents;

@@ -102,6 +102,9 @@ public record Locks(
         }
     }
 
+    /// Records that the holder of a lock runs its job.
+    ///
+    /// @throws IOException if the sender does not hold the lock
     public void record(RelativePath path, String id, long coveredIndex) throws IOException, InterruptedException {
         catchUp();
         while (true) {

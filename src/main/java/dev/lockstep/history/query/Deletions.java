@@ -145,6 +145,7 @@ public final class Deletions {
                 .array());
     }
 
+    /// Returns the size of the newest version in these history records, or 0 if they contain no version.
     static long lastSize(List<HistoryRecord> newestFirst) {
         return newestFirst.stream()
                 .flatMap(record -> record.state().stream())

@@ -52,6 +52,7 @@ public final class FileRevision implements AutoCloseable {
         return content instanceof Content.Symlink;
     }
 
+    /// Returns the size of the file, or the length of the target of the symlink.
     public long sizeBytes() {
         return FolderHistory.sizeBytes(content);
     }

@@ -190,6 +190,9 @@ public final class FolderHistory {
 
     // --- file contents ---
 
+    /// Finds a revision of a file or symlink.
+    ///
+    /// @param revision the revision to find; empty for the current revision
     public ReadResult<FileRevision> find(RelativePath path, Optional<Revision> revision, boolean isLocal)
             throws InterruptedException {
         if (readPoint.index(isLocal).isEmpty()) {
@@ -315,6 +318,8 @@ public final class FolderHistory {
 
     // --- list ---
 
+    /// Selects one page of a long listing.
+    ///
     /// @param after the last name of the previous page; empty for the first page
     /// @param limit the maximum number of entries, up to [#ENTRIES_MAX]
     public record Excerpt(Optional<Name> after, int limit) {}
@@ -381,6 +386,7 @@ public final class FolderHistory {
                 by.node().value());
     }
 
+    /// Returns the newest deletions below a directory from this node's catalog, see [Deletions].
     public ReadResult.Found<List<Deletions.Deletion>> deletions(
             RelativePath directory, int limit, Predicate<RelativePath> isShown) {
         try (Workspace.Scope scope = workspace.scope()) {

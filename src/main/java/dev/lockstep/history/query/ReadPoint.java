@@ -39,6 +39,8 @@ public record ReadPoint(Consensus consensus, Catalog catalog) {
                 : OptionalLong.empty();
     }
 
+    /// Returns the applied index. A local read returns immediately, and any other read waits as in
+    /// [#linearizable].
     OptionalLong index(boolean isLocal) throws InterruptedException {
         return isLocal ? OptionalLong.of(catalog.appliedIndex()) : linearizable();
     }

@@ -5,6 +5,7 @@ import java.io.IOException;
 
 /// The result of reading the catalog.
 public sealed interface ReadResult<T> {
+    /// @param index the log index at which the value was read
     record Found<T>(long index, T value) implements ReadResult<T> {}
 
     record Missing<T>(String reason) implements ReadResult<T> {}
@@ -18,6 +19,7 @@ public sealed interface ReadResult<T> {
 
     record NoQuorum<T>() implements ReadResult<T> {}
 
+    /// Applies the function `step` to the value if this result is [Found]. A failure is returned unchanged.
     default <R> ReadResult<R> then(Io.Function<T, ReadResult<R>> step) throws IOException {
         return switch (this) {
             case Found<T>(long _, T value) -> step.apply(value);

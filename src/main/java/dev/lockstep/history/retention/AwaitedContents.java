@@ -59,6 +59,8 @@ record AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<Comple
         return awaited;
     }
 
+    /// Returns whether the entry `id`, which [#among] has returned, still has to be written to the folder with
+    /// this file content.
     boolean isAwaitedBy(Digest content, EntryId id) {
         Entry entry = catalog.entry(id);
         return entry != null

@@ -20,11 +20,14 @@ import org.slf4j.LoggerFactory;
 /// [Redundancy], which copies under-replicated contents. Only one thread may call [#round] and [#work].
 public final class HistoryKeeper {
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    /// The pause while more work is waiting. It is short, so that checking a long history does not take minutes.
+    /// The pause between two calls of [#work] while more work is waiting, for example after a start. The pause is
+    /// short so that checking a long history does not take minutes.
     private static final Duration BEHIND_PAUSE = Duration.ofMillis(50);
-    /// The pause while another thread is waiting for an up-to-date [HolderCount].
+    /// The pause between two calls of [#work] while another thread is waiting for an up-to-date count of the
+    /// under-replicated file contents ([HolderCount]).
     private static final Duration AWAITED_PAUSE = Duration.ofMillis(250);
-    /// Pruning has to run even without commits, because other programs may fill the disk.
+    /// The maximum wait for the next commit. Pruning has to run even without commits, because other programs may
+    /// fill the disk.
     private static final Duration REST_MAX = Duration.ofSeconds(10);
 
     private static final Duration PRUNE_EVERY = Duration.ofMinutes(1);
@@ -108,6 +111,10 @@ public final class HistoryKeeper {
         return Optional.of(redundancy.isOutdated() && pause.equals(PAUSE) ? AWAITED_PAUSE : pause);
     }
 
+    /// Prunes old file versions if pruning is due. Then counts the under-replicated file contents, and copies
+    /// them from other nodes.
+    ///
+    /// @return how long to wait before the next call
     public Duration work() throws InterruptedException {
         try {
             boolean hasFreeSpaceDoubled = pruner.hasFreeSpaceDoubled();

@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
 /// A file content that this node still has to write to its folder is never removed. The content of a pending
 /// proposal is not affected either, because such a content remains in the staging directory ([StagedSweep]).
 final class Pruner implements AvailableSpace.Reclaimer {
-    /// A version stays in the history for at least this long, unless the disk is short of space.
+    /// A file version is kept for at least this long after it enters the history, unless the disk is short of
+    /// space.
     private static final Duration FRESH = Duration.ofMinutes(1);
     /// The maximum time by which file timestamps may lag behind the clock.
     private static final Duration TICK = Duration.ofSeconds(1);
@@ -75,7 +76,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
     @FunctionalInterface
     interface OtherHolders {
-        /// @return the contents that this server must keep, because no other server is guaranteed to keep them
+        /// @return those of the given file contents that this server must keep, because no other server is
+        ///     guaranteed to keep them
         Set<Digest> keptHere(List<Digest> contents);
     }
 
@@ -92,6 +94,7 @@ final class Pruner implements AvailableSpace.Reclaimer {
     ///     is [Long#MAX_VALUE] if nothing was kept, and [RetentionRank#NONE] if nothing had to be pruned yet
     private record Last(Use use, Retention bounds, AvailableSpace room, long leastWorth) {}
 
+    /// The number of old file contents and their disk usage.
     private record Use(long count, long bytes) {
         Use with(long diskBytes) {
             return new Use(count + 1, bytes + diskBytes);
@@ -150,7 +153,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
         return catalog.read(view -> pruned.reach(view, clock.millis(), this::isTooOld));
     }
 
-    /// @param millis when the version was superseded, in milliseconds since 1970
+    /// Returns whether a version has exceeded `history-age`, given the time at which the version was superseded
+    /// (in milliseconds since 1970).
     boolean isTooOld(long millis) {
         return millis != 0
                 && age.apply(TimeUnit.MILLISECONDS.toNanos(millis))
@@ -160,6 +164,7 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
     // --- removing ---
 
+    /// Returns whether the free space or the number of free inodes has halved since the last pruning run.
     boolean hasFreeSpaceHalved() throws IOException {
         AvailableSpace now = store.room();
         AvailableSpace before = last.room();
@@ -174,7 +179,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
         return now.bytes() / 2 > before.bytes() || now.files() / 2 > before.files();
     }
 
-    /// Prunes the history once. For periodic pruning, `bytes` is 0.
+    /// Prunes the history once, and tries to make `bytes` of free space available. For periodic pruning, `bytes`
+    /// is 0.
     @Override
     public boolean reclaimSpace(long bytes) throws IOException {
         try (Workspace.Scope scope = workspace.scope()) {
@@ -225,9 +231,11 @@ final class Pruner implements AvailableSpace.Reclaimer {
             this.scope = scope;
         }
 
-        /// @param wantedBytes the space that should be free afterwards, in addition to the usual reserve
+        /// @param wantedBytes the space that should be free afterwards, in addition to the space that is
+        ///     always kept free
         /// @return whether any file content was pruned
         boolean run(long wantedBytes) throws IOException {
+            // This method computes four sets of history limits:
             // - `allowed`: the configured limits, plus the size of the folder.
             // - `kept`: the same as `allowed`, but unlimited while fsync fails.
             // - `fitting`: the limits that the free disk space imposes.
@@ -352,6 +360,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
             } while (after != null);
         }
 
+        /// Reads the history directory to find the next batch of candidates for pruning. This also recomputes
+        /// [#use].
         private List<Evictable> partAfter(
                 @Nullable Evictable after, Predicate<OldContent> isChosen, Function<OldContent, Evictable> ranking)
                 throws IOException {
@@ -404,7 +414,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
         /// because a commit that has not reached the catalog yet may need the content.
         private boolean isEvictable(OldContent one) {
             Duration since = age(one);
-            // A pending proposal may rely on a content that has just been moved out of the staging directory.
+            // The file content may have just been moved from the staging directory to the history. A pending
+            // proposal may then still rely on this node's copy.
             boolean mayBeProposed = !one.wasPlaced() && since.compareTo(FRESH) <= 0;
             return !mayBeProposed && since.compareTo(TICK) > 0;
         }

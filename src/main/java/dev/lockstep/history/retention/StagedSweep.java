@@ -47,10 +47,12 @@ public final class StagedSweep {
     /// The number of rounds (ten minutes) for which a partial download is kept although no member needs it. A
     /// restarted sender has to read a large file again before it can resume the transfer.
     private static final int BEGUN_ROUNDS = 40;
-    /// A content remains staged for this many rounds (one hour) if an unreachable node may need it.
+    /// The number of cleanup rounds (one hour) for which a file content remains in the staging directory because
+    /// an unreachable node may need it.
     private static final int UNANSWERED_ROUNDS = 240;
 
-    /// One round examines at most this many staged contents, and later rounds examine the rest.
+    /// The maximum number of file contents in the staging directory that one cleanup round examines. Later rounds
+    /// examine the rest.
     private static final int CONTENTS_MAX = 10_000;
     private static final Logger log = LoggerFactory.getLogger(StagedSweep.class);
 
@@ -58,15 +60,18 @@ public final class StagedSweep {
     private final AwaitedContents awaited;
     private final Log cluster;
     private final CopyLeases.Observer leases;
-    /// Maps each unneeded staged content to the number of consecutive rounds in which no member has claimed it.
+    /// Maps each unneeded file content in the staging directory to the number of consecutive cleanup rounds in
+    /// which no member has needed it.
     private Map<Digest, Idle> idle = Map.of();
-    /// Maps a staged content to an entry that still needs it in the folder, to avoid searching the catalog again.
+    /// Maps a file content in the staging directory to a catalog entry that still has to be written to the folder
+    /// with that content. This cache avoids repeated searches of the catalog.
     private final Map<Digest, EntryId> needed = new HashMap<>();
     /// The commit index, read just after the members last reported which file contents they need. A member stops
     /// reporting a file content once its change is committed. This index is high enough to include those commits.
     private CompletableFuture<Long> committed = new CompletableFuture<>();
 
-    /// The members that did not answer in the latest round. `silentBefore` has those of the round before.
+    /// The members that did not answer in the most recent cleanup round. `silentBefore` is the same for the
+    /// previous round.
     private Set<NodeId> silent = Set.of();
     private Set<NodeId> silentBefore = Set.of();
 
@@ -162,7 +167,8 @@ public final class StagedSweep {
         return parts.catalog().read(view -> view.session(node));
     }
 
-    /// Does not wait for the commit. A later call of [#tryRound] reads the result from the catalog.
+    /// Proposes to revoke the client session of a node, without waiting for the commit. A later call of
+    /// [#tryRound] reads the result from the catalog.
     private void revoke(NodeId node) {
         Session open = session(node);
         if (open.isRevocable()) {

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Deletions, new directories and moves come first, and file contents come last. The steps are computed only from
 /// the earlier and the current tree, so an interrupted rewind can simply be started again. Not thread-safe.
 final class Rewind {
-    /// The limit for the small contents in one result of [#next], which are held in memory.
+    /// The maximum total size of the small file contents in one result of [#next]. These contents are held in
+    /// memory.
     private static final long BYTES_MAX = 4 << 20;
     /// The maximum size of `blockers`, which maps an entry to the entry that is in its way. Further blocked
     /// entries are added once the map has space again.
@@ -36,21 +37,24 @@ final class Rewind {
     private final Catalog.View planned;
     private final Counterparts atPlan;
 
-    /// The files that only need their old content restored. `moving` holds the other remaining entries.
+    /// The entries that are already at the right path, and only need their old file content restored. `moving`
+    /// holds all other entries that have not been rewound yet.
     private final SpillingSet<EntryId> filling;
 
     private final SpillingSet<EntryId> moving;
 
     private final List<RewindResult.Left> left = new ArrayList<>();
     private final Map<EntryId, EntryId> blockers = new LinkedHashMap<>();
-    /// The entries that the rewind has tried to move to a temporary name, because they were in the way.
+    /// The entries that the rewind has tried to move to a temporary name, because they were in the way of another
+    /// entry.
     private final Set<EntryId> aside = new HashSet<>();
     private final Set<EntryId> returned = new HashSet<>();
     private Cursor<EntryId> pass;
     private int settled;
     private int leftCount;
     private boolean isFilling;
-    /// Whether the tree may have changed during the current pass, so that another pass may find new work.
+    /// Whether the tree may have changed since the current iteration over the entries began. If so, another
+    /// iteration may find new work.
     private boolean isProgress = true;
 
     /// @param then the earlier tree
@@ -118,7 +122,8 @@ final class Rewind {
             }
             pass = moving.cursor();
             if (isProgress) {
-                // The most recent changes may have unblocked other entries.
+                // The most recent changes may have unblocked other entries, so iterate over the remaining entries
+                // again.
                 isProgress = false;
                 isFilling = false;
                 blockers.clear();
@@ -195,7 +200,8 @@ final class Rewind {
         return earlier != null && earlier.content() instanceof Content.File && planned.entry(item) == null;
     }
 
-    /// Returns a change that makes progress if several entries are in each other's way, if there is one.
+    /// Returns a change that makes progress if several entries are in each other's way, or empty if there is no
+    /// such change.
     private Optional<Change.Conditional> resolveDeadlock(RewindRules rules) {
         List<EntryId> cycle = cycle();
         return cycle.isEmpty()
@@ -288,6 +294,7 @@ final class Rewind {
         }
     }
 
+    /// Returns the current path of an entry, or its earlier path if the entry does not exist.
     private RelativePath path(Catalog.View now, EntryId id) {
         RelativePath current = now.path(id);
         RelativePath earlier = current == null ? then.path(id) : current;

@@ -71,6 +71,7 @@ public record RewindPlan(
             (isDirectory ? directories : files).merge(kind, 1, Integer::sum);
         }
 
+        /// Moves a file from the count for `kind` to the count for [Fate#LOST].
         void lose(Fate kind, String path) {
             files.merge(kind, -1, Integer::sum);
             add(Fate.LOST, false);

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// changed in the meantime.
 record RewindRules(
         Catalog.View then, Catalog.View planned, Catalog.View now, Counterparts atPlan, Counterparts current) {
+    /// @param then the earlier tree
+    /// @param planned the tree at the time when the rewind was planned
     RewindRules(Catalog.View then, Catalog.View planned, Catalog.View now, Counterparts atPlan) {
         this(then, planned, now, atPlan, new Counterparts(then, now));
     }
@@ -31,10 +33,13 @@ record RewindRules(
         /// The entry cannot be rewound, and is left unchanged.
         record Stays(String reason) implements Next {}
 
+        /// Another entry has to change first.
+        ///
         /// @param blocker the entry that is in the way; null if a parent directory is missing, or if a
         ///     directory to be deleted is not empty
         record Waits(@Nullable EntryId blocker, String reason) implements Next {}
 
+        /// @param content the file content that the change needs, if any
         record Proceed(Change.Conditional change, Optional<Content.File> content) implements Next {}
     }
 
@@ -263,6 +268,7 @@ record RewindRules(
         return isAlike(entry, seen) && (isAt(entry, seen.parent(), seen.name()) || isAside(entry));
     }
 
+    /// Returns whether restoring the older state would leave the entry as it is.
     static boolean isAlike(Entry entry, Entry older) {
         return entry.content().equals(older.content())
                 && entry.attributes().equals(older.attributes().restoredOver(entry.attributes()));

@@ -29,6 +29,8 @@ final class RewindSelection {
     private final RewindPlan.Count count;
     private BiConsumer<RelativePath, String> skipped = (_, _) -> {};
 
+    /// @param planned the tree as it was when the rewind was planned
+    /// @param ignored decides whether a path is currently ignored. Its second argument is true for a directory
     RewindSelection(
             Rewinder.Wish wish,
             RewindPlan.@Nullable Page page,
@@ -44,6 +46,7 @@ final class RewindSelection {
         this.ignored = ignored;
     }
 
+    /// Receives the file contents that the selected entries need.
     @FunctionalInterface
     interface Needed {
         void accept(Fate kind, Content.File content, RelativePath path) throws IOException;
@@ -58,6 +61,7 @@ final class RewindSelection {
         skipped = receiver;
     }
 
+    /// @param selected receives the ids of the entries to rewind
     void select(Consumer<EntryId> selected, Needed needed) throws IOException {
         for (Cursor<Map.Entry<EntryId, Revision>> changed = past.changed(); changed.hasNext(); ) {
             Map.Entry<EntryId, Revision> one = changed.next();
@@ -137,6 +141,9 @@ final class RewindSelection {
         return earlier == null || !RewindRules.isAt(entry, earlier.parent(), earlier.name());
     }
 
+    /// Counts an entry that the rewind leaves unchanged.
+    ///
+    /// @return always false, which means that the entry is not selected
     private boolean skip(Fate kind, Entry entry) {
         RelativePath path = planned.path(entry.id());
         RelativePath shown = path == null ? then.path(entry.id()) : path;
@@ -156,7 +163,8 @@ final class RewindSelection {
         boolean isBelow = wish.only() != null
                 || (earlier != null && earlier.startsWith(wish.path()))
                 || (now != null && now.startsWith(wish.path()));
-        // Users may need the names in `.lockstepmarks` after the rewind, to return to a later state.
+        // Do not rewind `.lockstepmarks`. It stores named points in time, and users may need these names
+        // after the rewind to return to a later state.
         boolean isMarks =
                 path != null && path.equals(Rewinder.MARKS) && !wish.path().equals(path);
         return path != null
@@ -165,6 +173,7 @@ final class RewindSelection {
                 && !ignored.test(path, entry.content().isDirectory());
     }
 
+    /// @param tree the tree in which to look up the path that is shown to the user
     private boolean count(Fate kind, EntryId id, Entry entry, Catalog.View tree) {
         count.add(kind, entry.content().isDirectory());
         if (!entry.content().isDirectory()) {

@@ -59,14 +59,16 @@ import org.slf4j.LoggerFactory;
 /// else changes in the meantime, and entries whose old content no reachable server has. A node runs only one
 /// rewind at a time.
 public final class Rewinder {
-    /// The file of `lockstep mark`, which a rewind of the folder does not change.
+    /// The file in which `lockstep mark` stores named points in time. A rewind of the folder does not change this
+    /// file.
     static final RelativePath MARKS = RelativePath.of(".lockstepmarks");
 
     /// The maximum number of pending changes of a rewind. The limit leaves capacity for other proposals.
     private static final int STEPS_MAX = 768;
 
     private static final int STEPS_MIN = 4;
-    /// How long to keep retrying without progress while others keep changing the files that are being rewound.
+    /// How long to keep retrying without progress, if applications or users keep changing the files that are
+    /// being rewound.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final Duration DECISION = Duration.ofSeconds(30);
@@ -373,7 +375,8 @@ public final class Rewinder {
                 } else {
                     Thread.sleep(RETRY_MILLIS);
                 }
-                // A busy node accepts few changes at a time, so a smaller batch wastes less preparation.
+                // A busy node accepts few changes at a time, so reduce the batch size to avoid wasted
+                // preparation.
                 most = accepted < next.size() / 2 ? STEPS_MIN : Math.min(STEPS_MAX, 2 * most);
                 progress.made(rewind.settled(), total);
             }
@@ -413,6 +416,7 @@ public final class Rewinder {
             return outcomes;
         }
 
+        /// Waits for the outcomes, and returns the number of accepted changes.
         private int record(List<Rewind.Reversal> steps, List<Future<Optional<Outcome>>> outcomes)
                 throws IOException, InterruptedException, TimeoutException {
             int accepted = 0;
@@ -468,7 +472,8 @@ public final class Rewinder {
             };
         }
 
-        /// Reports progress during the wait, so that the client's connection does not appear idle.
+        /// Waits for a result. Progress is reported during the wait, so that the client's connection does not
+        /// appear idle.
         private <T> T await(Future<T> result) throws IOException, InterruptedException, TimeoutException {
             while (true) {
                 try {

@@ -27,6 +27,8 @@ public record DeepVerify(NodeId self, Scrub scrub, PeerQuestions questions, Cons
         var _ = questions.answers(DEEP, Bytes.utf8(START), ASK_TIMEOUT);
     }
 
+    /// @return the state of every member that answers. The method returns when all these members have finished,
+    ///     or when the timeout expires
     List<DeepState> await(Duration timeout) throws InterruptedException {
         return Polling.every(POLL_INTERVAL)
                 .atMost(timeout)
@@ -67,6 +69,8 @@ public record DeepVerify(NodeId self, Scrub scrub, PeerQuestions questions, Cons
                 now.isAllRepaired() && now.unreadable().isEmpty());
     }
 
+    /// Encodes a state as text. The first line has the totals. Each further line describes a damaged (`d`) or
+    /// unreadable (`u`) file, with a tab between the path and the reason.
     static Bytes encode(DeepState state) {
         StringBuilder text = new StringBuilder();
         text.append(state.running())

@@ -57,7 +57,8 @@ public record FolderAudit(NodeId node, Catalog catalog, FolderIndex index, Folde
             }
             TreeDigest folder = new TreeDigest();
             index.forEach(record -> folder.add(entry(record)));
-            // If the digests are equal, the folder index has no records that the catalog lacks.
+            // Search the folder index for records that are not in the catalog. If the digests are equal, there
+            // are no such records.
             if (!folder.toDigest().equals(view.digest())) {
                 index.forEach(record -> compare(view, record, differences));
             }

@@ -31,7 +31,8 @@ public record FolderComparison(
 
     private static final Duration COMPARE_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration COMPARE_DAMAGED_TIMEOUT = Duration.ofSeconds(5);
-    /// The time that one pass over the folder may take for each entry, or 17 minutes for a million entries.
+    /// The time that one pass over the folder may take for each entry in the catalog. A million entries get 17
+    /// minutes.
     private static final Duration TIME_PER_ENTRY = Duration.ofMillis(1);
 
     public TreeState here() {
@@ -91,7 +92,8 @@ public record FolderComparison(
         }
         boolean isIntact = states.stream().allMatch(DeepState::good);
         boolean isGood = isIntact && states.size() >= questions.addressees().size();
-        // After a file was found damaged, the folder may still be waiting for an intact copy.
+        // After a file was found damaged, the folder may still be waiting for an intact copy. Use a short timeout
+        // in that case.
         VerifyReport compared = verify(isGood ? COMPARE_TIMEOUT : COMPARE_DAMAGED_TIMEOUT);
         boolean isInconclusive = isIntact && (compared.inconclusive() || (compared.same() && !isGood));
         return new VerifyReport(
@@ -111,7 +113,8 @@ public record FolderComparison(
         return TIME_PER_ENTRY.multipliedBy(entries.getAsLong()).plusSeconds(1);
     }
 
-    /// The first line has the totals and digests, and each further line has one difference.
+    /// Encodes a tree state as text. The first line has the totals and digests, and each further line has one
+    /// difference.
     static Bytes encode(TreeState tree, List<String> unsettled) {
         StringBuilder text = new StringBuilder();
         text.append(tree.node()).append(' ').append(tree.index()).append(' ').append(tree.catalogDigest());

@@ -33,7 +33,8 @@ public record Gathering(NodeId self, Folder folder, PeerQuestions questions) {
     private static final Duration SIGN_OF_LIFE_MAX = Duration.ofSeconds(5);
     /// The same for a member that is known to be silent, in case it has just come back.
     private static final Duration SILENT_MAX = Duration.ofMillis(200);
-    /// A member may itself wait until the deadline, and its answer then needs this time to arrive.
+    /// The grace period after the deadline. A member may itself wait until the deadline, and its answer then
+    /// needs time to arrive.
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
     private static final Duration CALL_AGAIN = Duration.ofMillis(250);
     private static final HexFormat HEX = HexFormat.of();
@@ -126,6 +127,9 @@ public record Gathering(NodeId self, Folder folder, PeerQuestions questions) {
                 older);
     }
 
+    /// Waits until this node has committed its own changes at and below a path.
+    ///
+    /// @return an empty list on success, and otherwise one message for each cause
     public List<String> commitHere(RelativePath top, Duration timeout) throws InterruptedException {
         return folder.awaitCommitted(top, false, System.nanoTime() + timeout.toNanos());
     }
@@ -193,6 +197,7 @@ public record Gathering(NodeId self, Folder folder, PeerQuestions questions) {
         return peer + " has stopped answering: " + failure.getMessage();
     }
 
+    /// Sleeps before the next attempt, or returns false immediately if the deadline has passed.
     private static boolean pause(long deadline) throws InterruptedException {
         if (System.nanoTime() - deadline >= 0) {
             return false;

@@ -60,6 +60,8 @@ public final class Scrub implements AutoCloseable {
 
     private record Found(IndexRecord record, Digest damaged, RelativePath path) {}
 
+    /// The progress of the current run, or the result of the last run.
+    ///
     /// @param files the number of files read so far, out of `filesTotal`
     /// @param damaged the damaged files, each with the result of its repair
     /// @param unreadable the files that could not be read to the end

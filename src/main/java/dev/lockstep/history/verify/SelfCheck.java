@@ -66,6 +66,8 @@ public final class SelfCheck {
     /// @param scrub reads and verifies the files in the folder. It must be throttled by `pace`
     public record Reading(Scrub scrub, OldContentCheck old, ReadThrottle pace, ReadThrottle.Rest rest) {}
 
+    /// The interface to the node that is being checked.
+    ///
     /// @param differences supplies the differences between the folder and the catalog that have no known cause
     /// @param repair compares the catalog, the index and the folder again, and fixes the differences
     /// @param isBusy reports whether the node has other work
@@ -80,6 +82,8 @@ public final class SelfCheck {
             InstantSource wallClock,
             Consumer<String> save) {}
 
+    /// The state of the checks, for the status report.
+    ///
     /// @param isOn whether the periodic checks are enabled
     /// @param finishedMillis when the last verification of all file contents finished, in milliseconds since
     ///     1970; 0 if none has finished
@@ -115,6 +119,9 @@ public final class SelfCheck {
         return read.damaged().size() - read.unrepaired().size();
     }
 
+    /// Does the next piece of work, if any is due.
+    ///
+    /// @return how long to wait before the next call
     public Duration step() throws IOException {
         Duration rest = restOrWork();
         if (!rest.isZero()) {
@@ -174,6 +181,8 @@ public final class SelfCheck {
         save();
     }
 
+    /// Waits for the time [#CONFIRM_AFTER]. Then returns those of the given differences between the folder and
+    /// the catalog that still exist.
     private List<String> lasting(List<String> found) {
         if (found.isEmpty()) {
             return found;

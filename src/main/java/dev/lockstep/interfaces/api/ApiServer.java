@@ -65,6 +65,8 @@ public record ApiServer(
 
     private static final Logger log = LoggerFactory.getLogger(ApiServer.class);
 
+    /// Starts the server for a process that runs a single node.
+    ///
     /// @param address the loopback address for plain HTTP
     /// @param https the HTTPS settings for access from other machines, or null to disable HTTPS
     /// @throws IOException if the server cannot listen on an address
@@ -72,6 +74,8 @@ public record ApiServer(
         return start(address, https, node, true, FolderRegistry.ofOne());
     }
 
+    /// Starts the server for one of the folders of this process.
+    ///
     /// @param isFirst whether the node serves the first folder of this process
     public static ApiServer start(
             Address address, @Nullable HttpsConfig https, Node node, boolean isFirst, FolderRegistry board)
@@ -132,6 +136,7 @@ public record ApiServer(
         return new ApiServer(server, overview, events, routes, board, page, record(node, trends));
     }
 
+    /// Starts to record the node's activity, and returns the loop that takes the measurements.
     private static Periodic record(Node node, Trends trends) {
         node.listens(applied -> trends.changed(applied.touched().size()));
         Periodic measuring = Periodic.paced(
@@ -170,7 +175,8 @@ public record ApiServer(
             connector.addBean(new NetworkConnectionLimit(SOCKET_CONNECTIONS_MAX, connector));
             connector.start();
             server.addConnector(connector);
-            // Every user may connect, because each request is checked against the permissions of its sender.
+            // Every user may connect. As on the loopback address, each request is checked against the permissions
+            // of the user who sent it.
             Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw-rw-"));
         } catch (Exception refused) {
             log.atWarn().setCause(refused).log("the API's Unix socket could not be opened; commands will use TCP");

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class ChangeResources {
     private static final int LIMIT = 1_000;
     static final int LIMIT_MAX = 10_000;
-    /// The limit of a long poll, which is shorter than the idle timeout of a connection.
+    /// The longest time that a request may wait for changes. This limit is shorter than the idle timeout of a
+    /// connection.
     static final int WAIT_SECONDS_MAX = 50;
 
     private final Node node;
@@ -185,7 +186,8 @@ final class ChangeResources {
             return Optional.empty();
         }
         if (from != null && (path == null || !isLeft)) {
-            // The caller may see only one of the two paths of this move.
+            // The caller is permitted to see only one of the two paths of this move. Report a deletion if
+            // only the old path is visible, and a creation if only the new path is visible.
             what = path == null ? "deleted" : "created";
             // The same commit may have edited the file at its new path, which must not be revealed.
             entry = path == null ? line.before().orElseThrow() : entry;

@@ -40,8 +40,8 @@ final class FileResponse {
 
     private FileResponse() {}
 
-    /// The conditional headers are evaluated first, because the file does not have to be read if a condition
-    /// fails.
+    /// Sends the file. The conditional headers are evaluated first, because the file does not have to be read if
+    /// a condition fails.
     static void send(FileRevision file, ApiCall call) throws IOException {
         String tag = ETags.of(file.revision());
         call.response().setHeader("ETag", tag);

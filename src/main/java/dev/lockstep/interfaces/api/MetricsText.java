@@ -29,6 +29,7 @@ final class MetricsText {
     private MetricsText() {}
 
     private record Figure(String name, String help, Labels labels, double value) {
+        /// Returns a copy of this sample with a `folder` label and with the name prefix `lockstep_folder_`.
         Figure of(String folder) {
             return new Figure(name.replace("lockstep_", "lockstep_folder_"), help, labels.add("folder", folder), value);
         }

@@ -258,7 +258,8 @@ final class Routes {
         return byPath.values().stream().flatMap(List::stream).toList();
     }
 
-    /// Returns one route for each method, or an empty list if the resource does not exist.
+    /// Returns the routes for a URI, with one route for each method. The list is empty if the resource does not
+    /// exist.
     List<Route> at(String uri) throws IOException {
         List<Route> named = byPath.get(uri);
         if (named != null) {

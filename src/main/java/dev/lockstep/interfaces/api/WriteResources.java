@@ -81,7 +81,8 @@ record WriteResources(Edits edits, Uploads uploads) {
         return call.clearance().condition(ETags.condition(call.request()));
     }
 
-    /// The key includes the caller's name, so that a user cannot resume or cancel another user's upload.
+    /// Returns the key of an upload. The key includes the caller's name, so that a user cannot resume or cancel
+    /// another user's upload.
     private static String upload(String name, ApiCall call) {
         if (!UPLOAD.matcher(name).matches()) {
             throw new IllegalArgumentException(

@@ -32,7 +32,7 @@ final class CommandsPage {
 
     /// A group of options that several commands share. The group is listed only once, at the end of the page.
     ///
-    /// @param mention a link to this group. It is added to each command that has these options.
+    /// @param mention a sentence that links to this group. It is added to each command that has these options.
     private record Shared(String title, String mention, CommandSpec spec) {}
 
     private static final List<Shared> SHARED = List.of(

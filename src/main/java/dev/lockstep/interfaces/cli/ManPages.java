@@ -161,6 +161,7 @@ final class ManPages {
         return "\\fB" + escaped(text) + "\\fR";
     }
 
+    /// Escapes a text for roff, and makes the parts between backticks bold.
     private static String text(String text) {
         return escaped(text).replaceAll("`([^`]*)`", "\\\\fB$1\\\\fR");
     }

@@ -132,6 +132,7 @@ public final class Mirror {
         return page.isCurrent();
     }
 
+    /// Returns whether a position is the position of the copy, or a later one.
     private boolean isAhead(MirrorSource.Position next) {
         return next.origin().equals(state.position().origin()) && next.index() >= index();
     }

@@ -73,6 +73,7 @@ public record MirrorDisk(FolderRoot folder, FolderRoot state, IgnoredPaths exclu
                 .toList();
     }
 
+    /// Creates a directory in the private directory, with its parents, unless it exists.
     void createPrivate(RelativePath directory) throws IOException {
         if (state.stat(directory) == null) {
             createPrivate(directory.parent());
@@ -80,6 +81,7 @@ public record MirrorDisk(FolderRoot folder, FolderRoot state, IgnoredPaths exclu
         }
     }
 
+    /// Recursively deletes a path in the private directory, if it exists.
     void deletePrivate(RelativePath path) throws IOException {
         Stamp found = state.stat(path);
         if (found != null && found.kind() == Kind.DIRECTORY) {

@@ -57,7 +57,8 @@ public final class CatalogDriver implements ReplicatedState {
         listeners.add(listener);
     }
 
-    /// Returns the log index of the last snapshot that this run has begun to install, or 0 if there is none.
+    /// Returns the log index of the last Raft snapshot that the node has begun to install since it started, or 0
+    /// if there is none.
     long installedIndex() {
         return installedIndex;
     }

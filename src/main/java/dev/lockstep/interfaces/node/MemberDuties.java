@@ -77,6 +77,7 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
         return new Running(promotion, listed);
     }
 
+    /// Returns the members that a joining node can call.
     private List<Target> known() {
         return run.config().hasKeys()
                 ? endpoint.identity().members().stream().map(Target::of).toList()

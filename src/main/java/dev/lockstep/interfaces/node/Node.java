@@ -218,7 +218,8 @@ public final class Node implements AutoCloseable {
         return agreement.questions();
     }
 
-    /// Registers a service for the calls from other members whose method name begins with `prefix`.
+    /// Registers a service for remote calls from other members. The service receives each call whose method name
+    /// begins with `prefix`.
     public void serve(String prefix, PeerCalls.Service service) {
         endpoint.port().serve(prefix, service);
     }
@@ -235,7 +236,8 @@ public final class Node implements AutoCloseable {
         agreement.driver().listens((applied, _) -> listener.accept(applied));
     }
 
-    /// Replicates the deletions that the node has held back, once an administrator has confirmed them.
+    /// Replicates the deletions that the node has held back as a safety measure. Call this when an administrator
+    /// has confirmed the deletions.
     public void resumeDeletions() throws IOException {
         if (status().olderFolder()) {
             throw new IOException("the folder of " + id() + " was restored to an older state: run either lockstep"
@@ -290,6 +292,7 @@ public final class Node implements AutoCloseable {
         return consensus.status().hasQuorum();
     }
 
+    /// Returns whether this node is a witness, which votes but has no copy of the folder.
     public boolean isWitness() {
         return run.terms().isWitness();
     }
@@ -323,12 +326,14 @@ public final class Node implements AutoCloseable {
         return ignoreCheck;
     }
 
-    /// See [dev.lockstep.replication.replica.core.LongestTask].
+    /// Returns the longest time that the folder's control loop has spent on one task; see
+    /// [dev.lockstep.replication.replica.core.LongestTask].
     public Duration longestTask() {
         return replica.times().longestTask().get();
     }
 
-    /// Returns how many file transfers fell back to remote procedure calls, because streaming failed.
+    /// Returns how many file transfers fell back to remote procedure calls, because the streaming connection
+    /// failed or could not be opened.
     public long streamFallbacks() {
         return replication.transfer().streamFallbacks();
     }

@@ -53,6 +53,7 @@ public record NodeLinks(
         return lines.wasCallLostWithin(LOST_LATELY);
     }
 
+    /// Returns whether any bytes of a response have arrived from the peer within the given time.
     public boolean hasAnswered(NodeId peer, Duration time) {
         return lines.to(peer).hasAnsweredWithin(time);
     }

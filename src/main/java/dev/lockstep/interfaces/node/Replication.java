@@ -80,7 +80,9 @@ record Replication(
                 log,
                 members.formats()::encode,
                 () -> members.formats().mayPropose(CommandCodec.DATABASES));
-        // The replica and the watch refer to each other. Neither calls the other before both have started.
+        // The replica and the inotify watch need references to each other. The replica therefore gets the
+        // watch through a future. This is safe, because neither object calls the other before both have
+        // started.
         CompletableFuture<FolderWatch> later = new CompletableFuture<>();
         FolderReplica replica = replica(run, storage.stores(), link, later::resultNow);
         FolderWatch watch = life.add(FolderWatch.open(
@@ -126,6 +128,7 @@ record Replication(
         return life.add(replica);
     }
 
+    /// Starts to watch the folder and to process commits.
     void begin(ThisRun run, Storage storage, CatalogDriver driver) throws InterruptedException {
         watch.start(replica.watchScope());
         replica.prefer(run.terms().precedence());

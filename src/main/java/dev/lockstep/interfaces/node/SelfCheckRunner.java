@@ -95,6 +95,7 @@ final class SelfCheckRunner implements AutoCloseable {
         }
     }
 
+    /// Sleeps for the given time, or until the node stops.
     private void rest(Duration time) {
         try {
             if (!isClosed) {

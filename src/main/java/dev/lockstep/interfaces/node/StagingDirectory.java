@@ -57,6 +57,7 @@ record StagingDirectory(FolderRoot root, RelativePath directory) {
         return List.of(directory, staged(), historic());
     }
 
+    /// Moves the files that an earlier run stored in the state directory to this directory.
     void takeFrom(FolderRoot home) throws IOException {
         if (!root.equals(home)) {
             MovedContents.move(home, ContentStore.STAGED, root, staged());
@@ -64,6 +65,7 @@ record StagingDirectory(FolderRoot root, RelativePath directory) {
         }
     }
 
+    /// Prints a warning if the file system of the folder cannot exchange two files atomically.
     void warnIfNotAtomic(FolderRoot folder, Consumer<String> tell) throws IOException {
         if (RenameSupport.of(root, staged(), folder) == RenameSupport.PLAIN) {
             tell.accept("the file system of " + folder.location() + " cannot exchange two files atomically, so a file"

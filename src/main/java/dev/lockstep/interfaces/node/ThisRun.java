@@ -26,6 +26,7 @@ record ThisRun(
         JoinTerms terms,
         RunningTime runningTime,
         Lifecycle life) {
+    /// Checks the settings, the directories and the ports, and opens the state directory.
     static ThisRun begin(NodeConfig config, Lifecycle life) throws StartRefused, IOException, InterruptedException {
         Machine machine = Machine.real();
         config.check(machine);

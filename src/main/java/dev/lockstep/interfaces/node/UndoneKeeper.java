@@ -48,8 +48,9 @@ final class UndoneKeeper {
     private final Fetcher bases;
     private final LongSupplier clock;
 
-    /// The base revisions that this process has already fetched. Each revision is fetched only once, so that
-    /// pruning it does not cause another download.
+    /// The base revisions that this process has already fetched. A base revision is the version of a file before
+    /// a reverted local change. Each revision is fetched only once, so that pruning it does not cause another
+    /// download.
     private final Set<Content.File> asked = new HashSet<>();
     /// The base revisions (file versions before a reverted change) that this node lacked in the previous call of
     /// [#round]. A revision is fetched only if it is missing in two consecutive calls, because a revision is also

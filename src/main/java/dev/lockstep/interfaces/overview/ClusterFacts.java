@@ -131,6 +131,7 @@ record ClusterFacts(
                         member -> member.node().equals(node) && member.report().getHasQuorum());
     }
 
+    /// Returns the highest commit index that any member reports.
     long committed() {
         return members.stream()
                 .mapToLong(member -> member.report().getCommittedIndex())

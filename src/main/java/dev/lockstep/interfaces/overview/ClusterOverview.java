@@ -195,14 +195,16 @@ public final class ClusterOverview implements AutoCloseable {
             } catch (RuntimeException failed) {
                 answer.completeExceptionally(failed);
             } finally {
-                // After an Error, the future is still incomplete, and the other clients would keep waiting.
+                // If an Error was thrown, the future is still incomplete. Cancel it, so that the other clients
+                // stop waiting.
                 answer.cancel(false);
             }
         }
         return answer.join();
     }
 
-    /// Returns empty if this node is too busy to produce its own report in time.
+    /// Returns the current state of the cluster, or empty if this node is too busy to produce its own report in
+    /// time.
     Optional<ClusterFacts> factsInTime() {
         return inTime(this::freshFacts);
     }

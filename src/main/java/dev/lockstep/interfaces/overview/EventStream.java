@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class EventStream implements AutoCloseable {
     private static final Duration COMMITS_EVERY = Duration.ofMillis(500);
     private static final Duration CLUSTER_EVERY = Duration.ofSeconds(1);
-    /// The messages with the cluster state also serve as a keepalive.
+    /// The maximum interval between two messages with the cluster state. These messages also serve as a
+    /// keepalive.
     private static final long CLUSTER_EVERY_NANOS = Duration.ofSeconds(15).toNanos();
     /// How long the stream runs without subscribers, so that a subscriber that reconnects misses no events.
     private static final long LINGER_NANOS = Duration.ofMinutes(1).toNanos();
@@ -126,6 +127,8 @@ public final class EventStream implements AutoCloseable {
         this.failed = node::fail;
     }
 
+    /// Adds a subscriber.
+    ///
     /// @param after the id of the last message that the subscriber received. If all changes since that message
     ///     are still buffered, the subscriber gets these changes. Otherwise the subscriber gets the cluster state
     ///     and all buffered changes.

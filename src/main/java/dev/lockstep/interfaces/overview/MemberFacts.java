@@ -27,7 +27,8 @@ record MemberFacts(
         Speed pace,
         long busyMillis,
         Motion motion) {
-    /// Some lag is normal, so a busy node is reported as behind only above this number of commits.
+    /// A busy node is reported as behind only if it lags by more than this number of commits, because some lag is
+    /// normal.
     private static final int LAG_MIN = 100;
 
     private static final int LAG_MANY = 2_000;
@@ -87,7 +88,8 @@ record MemberFacts(
         return !report.getVersion().isEmpty();
     }
 
-    /// With a loopback address, all members run on one machine, so the suggested commands need no `ssh`.
+    /// Returns whether the member has a loopback address. All members then run on one machine, so the suggested
+    /// commands do not need `ssh`.
     boolean isOnLoopback() {
         return LOOPBACK.contains(address.host());
     }
@@ -143,7 +145,8 @@ record MemberFacts(
                 && progress().isIncomplete();
     }
 
-    /// All numbers are zero if the member is not catching up or runs an older version.
+    /// Returns the catch-up progress. All numbers are zero if the member is not catching up or runs an older
+    /// version.
     CatchUpStatus progress() {
         Wire.NodeReport.CatchingUp one = report.getCatchingUp();
         return new CatchUpStatus(

@@ -30,6 +30,7 @@ public record VolumeName(String text) implements Comparable<VolumeName> {
         return TOP + "/" + text;
     }
 
+    /// Returns whether the directory of either volume is inside the directory of the other volume.
     boolean overlaps(VolumeName other) {
         return text.startsWith(other.text + "/") || other.text.startsWith(text + "/");
     }

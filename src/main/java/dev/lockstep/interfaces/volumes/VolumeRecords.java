@@ -37,6 +37,7 @@ final class VolumeRecords {
     ///     flight fails.
     /// @param wholeAt the log index just before a removal began to delete files; 0 if no deletion has begun
     record Recorded(Volume volume, String revision, long serial, long wholeAt) {
+        /// Returns the log index at which this revision of the volume's record was committed.
         long index() {
             return Long.parseLong(revision.substring(0, revision.indexOf('.')));
         }

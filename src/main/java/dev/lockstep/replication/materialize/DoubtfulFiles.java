@@ -120,6 +120,7 @@ public final class DoubtfulFiles {
         }
     }
 
+    /// Checks the watched files for changes if the next check is due.
     public void step() {
         if (restNanos() == 0) {
             nextNanos = clock.getAsLong() + EVERY_NANOS;

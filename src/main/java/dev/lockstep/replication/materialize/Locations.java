@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Resolves a [DiskName] to its current path in the folder.
 public record Locations(Disk disk, FolderRoot folder) {
+    /// Returns the location of the name, or null if a directory above it is missing.
     public @Nullable Location of(DiskName diskName) {
         RelativePath path = path(diskName);
         return path == null ? null : new Location(folder, path, true);
@@ -32,10 +33,12 @@ public record Locations(Disk disk, FolderRoot folder) {
                 : folder.disks().reason(path);
     }
 
+    /// Returns the path of the name, or null if a directory above it is missing.
     public @Nullable RelativePath path(DiskName diskName) {
         return disk.path(diskName);
     }
 
+    /// Runs an action at the location of a name, and converts an I/O error into a [StepResult].
     StepResult act(DiskName diskName, Io.Function<Location, StepResult> action) {
         Location at = of(diskName);
         if (at == null) {
@@ -59,6 +62,7 @@ public record Locations(Disk disk, FolderRoot folder) {
         }
     }
 
+    /// Returns whether a directory contains only special files and files with unsupported names.
     static boolean holdsUnsupportedOnly(Location directory) throws IOException {
         for (DirectoryItem item : directory.root().list(directory.path())) {
             Stamp stamp =

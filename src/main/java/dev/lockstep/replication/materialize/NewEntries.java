@@ -82,7 +82,9 @@ public final class NewEntries {
         return results.getLast();
     }
 
-    /// Adds a file or symlink to the current batch. If that succeeds, [#reveal] reports the final result.
+    /// Stages a file or symlink and adds it to the current batch.
+    ///
+    /// @return [StepResult.Done] if the file was added; [#reveal] then reports the final result
     public StepResult stage(Step.Create step) {
         return locations.act(step.to(), at -> stage(step, at));
     }
@@ -144,6 +146,7 @@ public final class NewEntries {
         return placed(one.record(), at.root().stat(at.path()));
     }
 
+    /// Renames a staged file into the folder, and returns the result of [Renames#toFree].
     private boolean rename(NewFile one) throws IOException {
         try {
             return Renames.toFree(one.file().at(), one.at());

@@ -101,6 +101,7 @@ final class Removals {
         observation.settle(record.inode());
     }
 
+    /// Moves a file to the history after it was renamed from `path` in the folder to `out`.
     void keep(IndexRecord record, RelativePath path, Location out, Stamp stamp, boolean isCertain) throws IOException {
         if (!isCertain && record.content() instanceof Content.File file) {
             doubtful.add(new DoubtfulFiles.Displaced(out, file, record.id(), path), stamp);

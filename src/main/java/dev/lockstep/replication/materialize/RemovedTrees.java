@@ -92,6 +92,9 @@ public final class RemovedTrees {
 
     // --- in the folder ---
 
+    /// Begins to check a tree.
+    ///
+    /// @param isDeleted tells whether the cluster has deleted a file of the tree
     public Check check(Inode top, Predicate<IndexRecord> isDeleted) {
         return new Check(new Traversal(Objects.requireNonNull(index.record(top))), isDeleted);
     }

@@ -10,6 +10,7 @@ import java.util.Optional;
 
 /// The result of a step that changes the folder.
 public sealed interface StepResult {
+    /// The step has succeeded. The folder and the folder index were updated.
     record Done() implements StepResult {}
 
     /// The step did nothing, because the folder has changed since it was scanned.

@@ -14,6 +14,8 @@ public final class DirectoriesAbove<T> {
 
     private final Map<RelativePath, T> values = new HashMap<>();
 
+    /// Adds a file.
+    ///
     /// @param directory the parent directory of the file
     public void add(RelativePath directory, T value) {
         RelativePath at = directory;

@@ -177,6 +177,7 @@ public enum HoldReason {
         return effect != Effect.NONE;
     }
 
+    /// Returns whether this reason only means that the reconciliation plan has no step for the change.
     public boolean meansNoStep() {
         return this == NOT_PLANNED || this == STUCK || this == LATER_FILES;
     }

@@ -191,6 +191,7 @@ public final class OrderRules {
                         : queued.kind() != ChangeKind.SYMLINK);
     }
 
+    /// Returns whether the change has been waiting for at least [#OVERTAKE_AFTER_NANOS].
     public static boolean isOverdue(PendingChange<?> change, long nowNanos) {
         return nowNanos - change.span().sinceNanos() >= OVERTAKE_AFTER_NANOS;
     }

@@ -138,6 +138,7 @@ public final class OrderedDirectories<D> {
         return MARKERS.contains(name) || NAMES.contains(name);
     }
 
+    /// Returns whether a cached result depends on the directory at this path.
     public boolean knows(RelativePath directory) {
         return known.containsKey(directory);
     }

@@ -30,6 +30,7 @@ public final class Predecessors {
     private final Map<RelativePath, Held> atOrBelow = new HashMap<>();
 
     private record Held(PendingChange<?> change, Obstacle cause) {
+        /// Returns whichever of the two changes may have been completed first.
         private static Held earlier(@Nullable Held known, Held next) {
             return known == null || Completion.BY_EVENT.compare(next.first(), known.first()) < 0 ? next : known;
         }

@@ -15,6 +15,7 @@ public final class UnplannedChanges<K> {
     private Map<K, Long> sinceNanos = Map.of();
     private Set<K> stuck = Set.of();
 
+    /// Returns the reason to report for a change that has no step in the reconciliation plan.
     public HoldReason reason(K subject) {
         return stuck.contains(subject) ? HoldReason.STUCK : HoldReason.NOT_PLANNED;
     }

@@ -206,6 +206,7 @@ final class Arrangement {
         return record != null && item.diskName().isAside(record.id());
     }
 
+    /// Returns whether the item's entry is deleted in the catalog, and no user has changed the item.
     private boolean isDeleted(Item item) {
         IndexRecord record = trees.index().record(item.inode());
         return record != null && trees.entry(record.id()) == null && trees.isUntouched(item);

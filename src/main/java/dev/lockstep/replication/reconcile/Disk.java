@@ -14,6 +14,7 @@ public interface Disk {
     @Nullable
     Item at(DiskName diskName);
 
+    /// Returns whether all children of the directory are contained in `files`.
     boolean holdsOnly(Inode directory, Set<Inode> files);
 
     /// Returns the path of the name, or null if a directory above it is missing.

@@ -266,6 +266,8 @@ final class ProposalSteps {
                                 && trees.disk().at(one.diskName()) != null);
     }
 
+    /// Returns whether nothing exists on disk under the file's indexed name, or under the name of any deleted
+    /// directory above the file.
     private boolean areNamesFree(IndexRecord record) {
         return Stream.concat(Stream.of(record), goneAbove(record))
                 .allMatch(one -> trees.disk().at(one.diskName()) == null);

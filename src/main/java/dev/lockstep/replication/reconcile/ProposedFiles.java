@@ -27,6 +27,7 @@ public interface ProposedFiles {
         return names().contains(name);
     }
 
+    /// Returns the content of the file's latest pending change, or empty if no change is pending.
     default Optional<Content> content(Inode file) {
         return agreed(file).map(IndexRecord::content);
     }

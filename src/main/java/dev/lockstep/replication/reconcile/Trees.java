@@ -40,6 +40,8 @@ record Trees(
                 .orElse(null);
     }
 
+    /// Returns the parent directory and the name that the entry should have on disk according to the catalog.
+    /// Returns null if the parent directory does not exist in the folder yet.
     @Nullable
     DiskName target(Entry entry) {
         if (entry.parent().equals(EntryId.ROOT)) {
@@ -49,6 +51,7 @@ record Trees(
         return parent == null || disk.item(parent.inode()) == null ? null : new DiskName(parent.inode(), entry.name());
     }
 
+    /// Returns the entry that has this name in the catalog, or null if there is none.
     @Nullable
     Entry entryAt(DiskName diskName) {
         IndexRecord directory = index.record(diskName.directory());
@@ -68,6 +71,7 @@ record Trees(
                 name -> disk.at(new DiskName(item.diskName().directory(), name)) != null);
     }
 
+    /// Returns whether programs have only appended to the entry's file since the revision in `base`.
     boolean isGrown(IndexRecord base, Entry entry) {
         return base.content() instanceof Content.File from
                 && entry.content() instanceof Content.File to
@@ -85,11 +89,15 @@ record Trees(
                 && Rotation.is(item.diskName().name(), entry.name());
     }
 
+    /// Returns whether the item's entry still exists in the catalog, and the item is the entry's main file rather
+    /// than a second (spare) copy.
     boolean isAlive(Item item) {
         IndexRecord record = index.record(item.inode());
         return record != null && !record.isSpare() && entry(record.id()) != null;
     }
 
+    /// Returns whether no local rename of the item is waiting to be committed. That is the case if the item has
+    /// the name in its index record and has no pending proposal.
     boolean isNameAgreed(Item item) {
         IndexRecord record = index.record(item.inode());
         return record != null
@@ -168,10 +176,12 @@ record Trees(
         return above(diskName).getLast().equals(Inode.ROOT);
     }
 
+    /// Returns whether a file below the directory has a pending proposal.
     boolean isAboveUndecided(Inode directory) {
         return undecided.names().stream().anyMatch(name -> above(name).contains(directory));
     }
 
+    /// Returns whether an ancestor directory of the name has a pending proposal.
     boolean isBelowUndecided(DiskName diskName) {
         return above(diskName).stream().anyMatch(undecided::contains);
     }

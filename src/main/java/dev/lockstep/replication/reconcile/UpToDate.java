@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 public final class UpToDate {
     private UpToDate() {}
 
+    /// Returns whether the file is the same in the catalog, in the folder index and on disk, and has no pending
+    /// proposal.
     public static boolean isOnDisk(
             IndexRecord record, Entry entry, FolderIndex index, Disk disk, ProposedFiles undecided) {
         Item item = disk.item(record.inode());
@@ -34,6 +36,7 @@ public final class UpToDate {
                 && hasPath(record, entry, records);
     }
 
+    /// Returns whether the folder index has the entry's name and parent directory.
     public static boolean hasPath(IndexRecord record, Entry entry, Function<EntryId, @Nullable IndexRecord> records) {
         boolean isAtTop = entry.parent().equals(EntryId.ROOT);
         IndexRecord parent = isAtTop ? null : records.apply(entry.parent());

@@ -167,6 +167,7 @@ public final class FolderReplica implements AutoCloseable {
                 HeapBudget.LOCAL_CHANGES.bytes());
     }
 
+    /// The parts of the control loop that detect local changes on disk.
     private record Detection(
             Hints hints,
             SmallContents small,
@@ -175,9 +176,12 @@ public final class FolderReplica implements AutoCloseable {
             CloseOrder closed,
             Scans scans) {}
 
+    /// The parts of the control loop that keep the folder index consistent with the disk after restarts, power
+    /// losses and lost inotify events.
     private record Upkeep(
             DoubtfulFiles doubtful, Recovery recovery, Rescans rescans, FolderAge age, SyncPoints syncPoints) {}
 
+    /// The parts of the control loop that propose local changes and receive the commits from the Raft log.
     private record Proposing(
             LocalChangePolicy localChanges,
             OpenProposals proposals,
@@ -185,6 +189,7 @@ public final class FolderReplica implements AutoCloseable {
             ProposalGate gate,
             CommitIntake intake) {}
 
+    /// The parts of the control loop that write committed changes to the folder.
     private record Placing(Steps steps, DeletedTrees deleted, PlacementProblems problems) {}
 
     public FolderReplica(
@@ -443,6 +448,9 @@ public final class FolderReplica implements AutoCloseable {
 
     // --- the turn ---
 
+    /// Runs one iteration of the control loop.
+    ///
+    /// @return the nanoseconds until the next iteration is due, unless a task arrives earlier
     private long takeTurn() {
         try (var _ = stores.root().stay();
                 var _ = stores.staged().root().stay()) {
@@ -658,7 +666,8 @@ public final class FolderReplica implements AutoCloseable {
         }));
     }
 
-    /// Returns the uncommitted paths that [#barrier(RelativePath, boolean)] would currently wait for or skip.
+    /// Returns the paths with uncommitted changes that [#barrier(RelativePath, boolean)] would currently wait for
+    /// or skip.
     public CompletableFuture<AwaitedPaths> uncommitted(RelativePath top) {
         return ask(answer -> answer.complete(barriers.uncommitted(
                 new Subtree(top), proposing.proposals().copies().lackingFreeSpace(Integer.MAX_VALUE))));
@@ -755,6 +764,8 @@ public final class FolderReplica implements AutoCloseable {
                         trees, scans, unplaceable(), scheduling.clock().getAsLong()));
     }
 
+    /// Returns the entries that cannot be written to the folder. If there are none but the last sync to disk has
+    /// failed, returns that failure with the path of the folder's root.
     private List<Problem> unplaceable() {
         List<Problem> entries = placing.problems().unplaceable(PROBLEMS_SHOWN);
         return entries.isEmpty()
@@ -768,6 +779,7 @@ public final class FolderReplica implements AutoCloseable {
                 : entries;
     }
 
+    /// Returns the subset of `entries` whose revision at `logIndex` is not in the folder yet.
     public CompletableFuture<Set<EntryId>> lacking(Set<EntryId> entries, long logIndex) {
         return ask(answer -> answer.complete(trees.backlog().lacking(entries, logIndex)));
     }

@@ -58,7 +58,8 @@ final class LocalBarriers implements TurnTaker {
         private final long sequence;
         private final CompletableFuture<?> passed;
         private final BooleanSupplier pass;
-        /// The files with uncommitted changes. Null until all changes from before this wait have been scanned.
+        /// The files whose changes are not committed yet. Null until the changes that were reported before
+        /// this wait began have all been scanned.
         private @Nullable Set<Inode> differing;
 
         /// The result of [#invalidations] when the files in `differing` were collected.
@@ -76,7 +77,8 @@ final class LocalBarriers implements TurnTaker {
         private final Subtree subtree;
         private final long logIndex;
         private final CompletableFuture<Void> arrived;
-        /// The entries that are not in the folder yet. Null until the loop knows all commits up to `logIndex`.
+        /// The entries that still have to be written to the folder. Null until the control loop knows all
+        /// commits up to `logIndex`.
         private @Nullable Set<EntryId> left;
 
         private Arriving(Subtree subtree, long logIndex, CompletableFuture<Void> arrived) {

@@ -218,6 +218,7 @@ record PathStates(FolderTrees trees, Scans scans, SubtreeFiles files, PlacementP
         return Optional.of(new Found(Stage.UNPLACED, cause));
     }
 
+    /// Returns the first `limit` local changes that are held back, each with the reason.
     List<Problem> held(int limit) {
         return trees.outgoing()
                 .held()

@@ -61,6 +61,7 @@ public record ReplicaStatus(
         droppedBits = List.copyOf(droppedBits);
     }
 
+    /// Returns whether no change is pending, and no problem is blocking a change.
     public boolean isSettled() {
         return pending == 0 && toPlace == 0 && isFirstScanDone && deletionsHalted == null && unreadable.isEmpty();
     }

@@ -64,6 +64,7 @@ final class Scanning implements TurnTaker {
     /// The number of reconciliation plans at the last step, and at the last progress or remedy.
     private long plansSeen;
 
+    /// The number of reconciliation plans that had been computed when the scan last made progress.
     private long plansBefore;
     /// The time of the last step, if the memory was full after it.
     private OptionalLong fullNanos = OptionalLong.empty();

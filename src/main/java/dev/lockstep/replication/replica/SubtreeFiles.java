@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// written to the folder. A file that is renamed into or out of a subtree counts as part of that subtree. Only
 /// the control loop uses this class.
 record SubtreeFiles(Catalog catalog, FolderIndex index, Observation observation, Locations locations, Backlog backlog) {
+    /// Returns the files in the subtree that have an uncommitted local change.
     Set<Inode> changed(Subtree subtree) {
         Set<Inode> files = new HashSet<>(observation.differing());
         files.addAll(backlog.outgoing().files(backlog.outgoing()::contains));
@@ -68,6 +69,8 @@ record SubtreeFiles(Catalog catalog, FolderIndex index, Observation observation,
         return null;
     }
 
+    /// Returns the entries in the subtree for which the folder still lacks a commit up to `logIndex`. Each entry
+    /// is mapped to its path in the catalog or in the folder.
     Map<EntryId, RelativePath> unplaced(Subtree subtree, long logIndex) {
         Map<EntryId, RelativePath> entries = new HashMap<>();
         for (EntryId id : backlog.incoming().window()) {

@@ -13,7 +13,10 @@ final class AwaitedHints {
     /// For each subtree, the sequence number of the last change hint that a `sync` barrier is waiting for.
     private final Map<Subtree, Long> last = new HashMap<>();
 
-    /// Records that a barrier waits for the hints in the subtree up to `sequence`, and forgets finished subtrees.
+    /// Records that a `sync` barrier is waiting for all change hints in the subtree up to `sequence`. Also
+    /// forgets each subtree in which all awaited hints have been processed.
+    ///
+    /// @param oldest returns the sequence number of the oldest unhandled hint in a subtree
     void add(Subtree subtree, long sequence, ToLongFunction<Subtree> oldest) {
         last.remove(subtree);
         last.entrySet().removeIf(one -> oldest.applyAsLong(one.getKey()) > one.getValue());

@@ -253,6 +253,7 @@ public final class ChangingFiles {
                         && latest(file.inode).equals(file.base));
     }
 
+    /// Returns the last content of the file that this node proposed or wrote to the folder.
     private Optional<Content> latest(Inode inode) {
         return folder.undecided()
                 .content(inode)

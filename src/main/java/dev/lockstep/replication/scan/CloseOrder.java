@@ -279,8 +279,8 @@ public final class CloseOrder {
         return names.orderedAbove(path).isPresent();
     }
 
-    /// If the file was read a moment ago, the read may already include the bytes of this event. The version that
-    /// was read is therefore sorted just before the event.
+    /// Records an inotify event for a write to the path. If the file was read a moment ago, the read may already
+    /// include the written bytes. The version that was read is therefore sorted just before this event.
     private void written(RelativePath path, long sequence) {
         ClosedFile file = closed.get(path);
         if (file != null && uncertain.contains(file)) {
@@ -824,6 +824,7 @@ public final class CloseOrder {
         return true;
     }
 
+    /// Returns whether the scanned version of the file is neither proposed nor recorded in the folder index.
     private boolean isUnproposed(ClosedFile file) {
         Item item = file.item;
         IndexRecord known = item == null

@@ -181,6 +181,7 @@ public final class DirtyPaths {
         return byPath.containsKey(path);
     }
 
+    /// Returns whether a program may still be writing to the file.
     boolean mayBeOpen(RelativePath path) {
         DirtyPath dirty = byPath.get(path);
         return dirty != null && dirty.use().mayBeOpen();
@@ -192,6 +193,7 @@ public final class DirtyPaths {
         }
     }
 
+    /// Removes and returns up to `limit` paths that are due for a scan.
     List<DirtyPath> take(long nowNanos, int limit) {
         List<DirtyPath> due = new ArrayList<>();
         while (due.size() < limit && !byDue.isEmpty() && byDue.peek().dueNanos() - nowNanos <= 0) {

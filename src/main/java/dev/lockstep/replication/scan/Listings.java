@@ -93,6 +93,7 @@ final class Listings {
         }
     }
 
+    /// Lists a directory in the control loop, or in a worker thread if the directory is large.
     private void listAtOnce(Reached directory) {
         try {
             enter(list(List.of(directory), true));

@@ -32,9 +32,11 @@ final class MissingFiles {
     /// This set is used only after a period in which the folder was not watched (see [#wasUnwatched]). Every
     /// missing file that is not in the set then counts as a suspicious disappearance.
     private final SpillingSet<Inode> explained;
+    /// Counts the missing files after a scan; null while no counting is in progress.
     private @Nullable MissingCount counting;
 
     private boolean isFolderScanned;
+    /// Whether a flush of the kernel's inotify queue is in progress.
     private boolean isAwaiting;
     private boolean wasAwaiting;
     /// The time at which the current wait for inotify events began. While there is no wait, [#step] keeps setting
@@ -83,6 +85,7 @@ final class MissingFiles {
         counting = null;
     }
 
+    /// Records that a scan did not find a file, although no event has reported its deletion.
     void missed(Inode file) {
         missed.add(file);
     }

@@ -108,6 +108,7 @@ public final class Scans {
 
     /// Backpressure: how much more work the stages after the scan can accept.
     public enum Capacity {
+        /// There is no limit, and all paths are scanned.
         PLENTY,
         /// Many scanned files are waiting to be proposed, so the scan stops advancing through the queue of
         /// closed files.
@@ -362,11 +363,13 @@ public final class Scans {
         }
     }
 
-    /// Records that this node has watched a new directory since it was empty, so that it needs no listing.
+    /// Records that this node has created a directory and started to watch it while it was still empty. The
+    /// directory then does not have to be listed when its creation event arrives.
     public void made(RelativePath directory) {
         walk.made(directory);
     }
 
+    /// Schedules a scan of a path and of everything below it.
     public void subtree(RelativePath path) {
         walk.add(new Walk.Visit(path, ++lastSequence, Cause.EVENT));
     }
@@ -764,6 +767,7 @@ public final class Scans {
         return !dirty.contains(path) && !largeReads.paths().contains(path) && scanner.isAsRecorded(path);
     }
 
+    /// Returns whether an ignored file exists at the path.
     public boolean isLeftOut(RelativePath path) {
         scanner.begin();
         return scanner.isLeftOut(path);
@@ -771,6 +775,7 @@ public final class Scans {
 
     // --- status ---
 
+    /// Returns the nanoseconds until the next scan of a path is due, or [Long#MAX_VALUE] if no path is waiting.
     public long restNanos(Capacity capacity) {
         long nowNanos = clock.getAsLong();
         boolean isScanning = capacity.compareTo(Capacity.CROWDED) <= 0;
@@ -809,6 +814,7 @@ public final class Scans {
         return stateOf(path).isPresent() || largeReads.paths().contains(path);
     }
 
+    /// Returns whether a program has written to the file and has not closed it yet.
     public boolean mayBeOpen(RelativePath path) {
         return dirty.mayBeOpen(path);
     }
@@ -833,7 +839,8 @@ public final class Scans {
         return lastSequence;
     }
 
-    /// Returns the sequence number of the oldest unprocessed hint in the subtree, or [Long#MAX_VALUE].
+    /// Returns the sequence number of the oldest unprocessed change hint in the subtree, or [Long#MAX_VALUE] if
+    /// there is none.
     public long oldestSequence(Subtree subtree) {
         // While all changes are halted, a barrier reports the halt instead of waiting for them.
         long queued = Math.min(
@@ -879,6 +886,7 @@ public final class Scans {
         return memory;
     }
 
+    /// Returns whether directories are being listed, or missing files are being counted.
     public boolean isSearching() {
         return walk.isUnderWay() || missing.isCounting();
     }

@@ -131,6 +131,7 @@ final class Walk {
         return visitBytes + INDEXED_BYTES * (ofEvents.size() + ofScans.size());
     }
 
+    /// Returns the number of subtrees and directories that are queued, being listed or partly visited.
     int size() {
         return subtrees.size() + listed.size() + open.size();
     }
@@ -162,6 +163,7 @@ final class Walk {
         return !listed.isEmpty() || hasNext();
     }
 
+    /// Returns whether any of the remaining visits was caused by an event.
     boolean isAfterEvent() {
         return !ofEvents.isEmpty()
                 || open.stream().anyMatch(level -> level.directory().cause() != Cause.SCAN);

@@ -204,6 +204,7 @@ final class BatchReceiver {
         }
     }
 
+    /// One file content that is being received as part of a batch.
     private final class Incoming {
         private final Content.File content;
         private final Optional<RelativePath> path;

@@ -94,6 +94,9 @@ final class BatchSender implements AutoCloseable {
 
     private record Shipment(Content.File content, Optional<RelativePath> path, CompletableFuture<Arrival> arrival) {}
 
+    /// Queues the content of a file for the next batch to the peer.
+    ///
+    /// @param path the path of the file in the folder, if known
     CompletableFuture<Arrival> send(NodeId peer, Content.File content, Optional<RelativePath> path) {
         if (store.inFolder().isGrown(content.digest())) {
             // Do not batch a file that has only grown. An individual request is cheaper, because it transfers

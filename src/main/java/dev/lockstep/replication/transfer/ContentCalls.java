@@ -66,6 +66,7 @@ final class ContentCalls {
         this.downloads = downloads;
     }
 
+    /// Answers a peer's request whose method name begins with [Transfer#PREFIX].
     Bytes serve(String method, Bytes request, boolean isFar) throws IOException {
         return switch (method) {
             case Transfer.FETCH -> limited(serveFetch(Messages.decode(Wire.Fetch.parser(), request)), isFar);

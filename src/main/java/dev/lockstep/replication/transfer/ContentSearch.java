@@ -50,6 +50,7 @@ public record ContentSearch(
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
 
+    /// @param others all other members, including readers
     public ContentSearch(
             NodeId self, Supplier<List<NodeId>> others, PeerLink link, ContentStore store, Transfer transfer) {
         this(self, others, Set.of(), link, store, transfer, new Semaphore(RECEIVING_MAX));
@@ -61,18 +62,28 @@ public record ContentSearch(
         return new ContentSearch(self, others, Set.copyOf(nodes), link, store, transfer, receiving);
     }
 
+    /// The result of searching the cluster for the content of a file.
     public sealed interface Found {
         /// The content was found. The caller must close it.
         record Open(OpenContent content) implements Found {}
 
+        /// No node could supply the content.
+        ///
         /// @param holders the nodes that reported having the content but could not send it
         record Nowhere(Holders holders) implements Found {}
     }
 
+    /// Asks all voters which of the given file contents they store.
+    ///
+    /// @param contents any number of digests; a long list is split over several requests
     public Holders holders(Collection<Digest> contents) {
         return holders(contents, true);
     }
 
+    /// Asks the voters which of the given file contents they store, like [#holders(Collection)], but can skip
+    /// this node.
+    ///
+    /// @param mayBeHere false if the caller has just searched this node
     public Holders holders(Collection<Digest> contents, boolean mayBeHere) {
         Set<NodeId> asked = new TreeSet<>(transfer.voters());
         undoers.stream()
@@ -129,6 +140,8 @@ public record ContentSearch(
         return open(content, () -> store.open(content.digest(), ContentCheck.ALL_BYTES));
     }
 
+    /// Opens a file's content in order to send it. Unlike [#open], this method opens a local copy through
+    /// [ContentStore#openToSend].
     public Found openToSend(Content.File content, RelativePath path, boolean verifies) throws IOException {
         return open(content, () -> store.openToSend(content, path, verifies));
     }
@@ -188,6 +201,8 @@ public record ContentSearch(
     }
 
     /// Copies a file content from one of the given nodes into this node's history.
+    ///
+    /// @return whether the history now holds the content durably
     public boolean copyToHistory(Content.File content, Collection<NodeId> holders) {
         for (NodeId holder : holders) {
             try (Receiver receiver =

@@ -47,6 +47,8 @@ record Downloads(
         Executor workers,
         Map<Digest, CompletableFuture<Void>> underWay,
         Map<Digest, Receiving> receiving) {
+    /// Fetches a file content, and returns a future that completes once the content is stored durably in the
+    /// staging directory.
     CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> holders) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<Void> before = underWay.putIfAbsent(content.digest(), done);
@@ -159,8 +161,10 @@ record Downloads(
         }
     }
 
+    /// One attempt to fetch the content of a file from one peer.
     private record Pull(NodeId source, Content.File content, Optional<RelativePath> path, Pulls.Hedge hedge) {}
 
+    /// Stages a file that has grown by fetching only its appended bytes, and returns whether that succeeded.
     private boolean stageGrown(Content.File content, RelativePath path, List<NodeId> peers) throws IOException {
         if (store.growing().has(content, path)) {
             // The appended bytes of this file were already fetched. If the file is requested again, appending

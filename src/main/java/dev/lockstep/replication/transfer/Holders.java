@@ -25,6 +25,7 @@ public record Holders(Map<Digest, SortedSet<NodeId>> byContent, SortedSet<NodeId
         return byContent.getOrDefault(content, Collections.emptySortedSet());
     }
 
+    /// Returns whether all nodes have answered and none of them holds the content.
     public boolean isGone(Digest content) {
         return unreached.isEmpty() && of(content).isEmpty();
     }

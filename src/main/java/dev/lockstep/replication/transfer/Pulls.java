@@ -164,6 +164,8 @@ final class Pulls {
         return asked.bytes();
     }
 
+    /// Checks repeatedly, with an exponential backoff, whether a download should switch to another peer. The
+    /// download's [Hedge] makes the decision.
     private final class Reviews {
         private final Hedge hedge;
         private long lastNanos = clock.getAsLong();

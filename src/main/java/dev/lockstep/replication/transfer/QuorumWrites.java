@@ -51,6 +51,7 @@ final class QuorumWrites {
     /// For each file content, how many attempts to store it on a majority of the voters are in progress.
     private final Map<Digest, Integer> underWay = new ConcurrentHashMap<>();
 
+    /// Sends the contents of many files in one batch; see [BatchSender].
     @FunctionalInterface
     interface Batches {
         CompletableFuture<BatchSender.Arrival> send(NodeId peer, Content.File content, Optional<RelativePath> path);
@@ -106,12 +107,15 @@ final class QuorumWrites {
         }
     }
 
+    /// Returns the throughput of the network link over which this node reaches a majority of the voters. See
+    /// [PeerContents#sendingSpeed].
     LinkSpeed sendingSpeed() {
         return 2 * far().size() < reach.voters().get().size()
                 ? LinkSpeed.NEAR
                 : LinkSpeed.far(far().stream().map(NetworkLink::peersRate));
     }
 
+    /// Returns the throughput of the link that limits fetching. See [PeerContents#fetchingSpeed].
     LinkSpeed fetchingSpeed() {
         return far().isEmpty()
                 ? LinkSpeed.NEAR
@@ -199,6 +203,10 @@ final class QuorumWrites {
             }
         }
 
+        /// Counts the peer towards the quorum if the batch has stored the content, and falls back to an
+        /// individual request otherwise.
+        ///
+        /// @param call sends the content with an individual request
         private void count(NodeId peer, BatchSender.Arrival arrival, Runnable call) {
             switch (arrival) {
                 case DURABLE -> onStored(peer);

@@ -35,12 +35,15 @@ record SourceChoice(
         SendPermits permits) {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
+    /// Returns the given nodes except this node, with the best source first.
     List<NodeId> ranked(List<NodeId> nodes) {
         return lines.bestSourceFirst(
                 nodes.stream().filter(one -> !one.equals(self)).toList());
     }
 
     /// Returns the peers to fetch the content from, in the order in which they should be tried.
+    ///
+    /// @param candidates the nodes that are expected to have the content
     List<NodeId> of(Content.File content, Optional<RelativePath> path, List<NodeId> candidates)
             throws InterruptedException {
         boolean hasFellows = readers.get().contains(self) && readers.get().size() > 1;
@@ -116,6 +119,7 @@ record SourceChoice(
                         .toList());
     }
 
+    /// Returns another reader node that has the content, or empty if there is none.
     Optional<NodeId> readerWith(Content.File content) {
         return holderAmong(content, ranked(readers.get()));
     }

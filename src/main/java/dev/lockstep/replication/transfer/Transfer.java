@@ -104,6 +104,8 @@ public final class Transfer implements PeerContents, AutoCloseable {
         }
     }
 
+    /// The members of the cluster, and the connections to them.
+    ///
     /// @param voters all voting nodes, including this one
     /// @param witness the cluster's witness, if there is one. The witness is a voter that receives a file content
     ///     only if a server cannot store that content.
@@ -174,6 +176,10 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return streams.fallbacks() + batchSender.fallbacks();
     }
 
+    /// Opens a stream for batches.
+    ///
+    /// @throws IOException if the stream cannot be opened, or if the peer runs a version that does not support
+    ///     batches
     private Stream openForBatches(PeerStreamLink streamLink, NodeId peer) throws IOException {
         if (await(link.call(peer, STREAMS, Bytes.EMPTY, STAGE_TIMEOUT), STAGE_TIMEOUT)
                 .equals(Bytes.EMPTY)) {
@@ -262,6 +268,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
 
     // --- serving peers ---
 
+    /// Answers a peer's request whose method name begins with [#PREFIX].
     public Bytes serve(String method, Bytes request) throws IOException {
         return calls.serve(method, request, false);
     }
@@ -272,6 +279,9 @@ public final class Transfer implements PeerContents, AutoCloseable {
         return calls.serve(method, request, true);
     }
 
+    /// Sends byte ranges of a large file over a stream until the peer closes the stream.
+    ///
+    /// @throws IOException when the peer closes the stream, or the content cannot be read on this node
     public void serve(Stream stream) throws IOException {
         streams.serve(stream);
     }

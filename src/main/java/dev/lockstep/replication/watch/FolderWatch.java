@@ -50,7 +50,9 @@ public interface FolderWatch extends AutoCloseable {
 
     WatchState state();
 
-    /// Returns a future that completes when all events from before this call have been reported as hints.
+    /// Flushes the events that the kernel has queued before this call.
+    ///
+    /// @return a future that completes when all those events have been reported as hints
     CompletableFuture<Void> drain();
 
     /// Records that a scan has listed a directory. If the directory is not being watched, [#state] reports a

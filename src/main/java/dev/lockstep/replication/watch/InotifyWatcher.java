@@ -90,6 +90,7 @@ public final class InotifyWatcher implements FolderWatch {
     /// The last time at which the kernel's event queue was found empty.
     private long emptyNanos = System.nanoTime();
 
+    /// An inotify instance and its watches.
     private record Attached(Inotify inotify, WatchTree tree, int barrierWatch, int stagedWatch) {}
 
     /// @throws FolderException if the kernel has no inotify instance left, or cannot even watch the root
@@ -126,6 +127,8 @@ public final class InotifyWatcher implements FolderWatch {
         return Io.orElse(() -> inotify.watchRenames(echo.staged()), NO_WATCH);
     }
 
+    /// Adds a watch for every existing directory, and then starts reporting. Every change that is made after this
+    /// method returns is reported.
     @Override
     public void start(WatchScope wanted) {
         scope = wanted;
@@ -183,7 +186,10 @@ public final class InotifyWatcher implements FolderWatch {
         }
     }
 
-    /// Creates and deletes a file in the private `barrier` directory, and waits for the event of that deletion.
+    /// Flushes the events that the kernel has queued before this call. To do so, creates and deletes a file in
+    /// the private `barrier` directory, and waits for the event of that deletion.
+    ///
+    /// @return a future that completes when the sink has received the hints for all earlier events
     @Override
     public CompletableFuture<Void> drain() {
         if (isIdle()) {

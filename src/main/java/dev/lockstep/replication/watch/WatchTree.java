@@ -58,6 +58,8 @@ final class WatchTree {
         return byWatch.size();
     }
 
+    /// Returns the path of a watched directory, or null if the watch is unknown or the path of the directory is
+    /// unknown.
     @Nullable
     synchronized RelativePath path(int watch) {
         if (watch == lastWatch && lastPath != null) {
@@ -97,7 +99,9 @@ final class WatchTree {
         return !path.isRoot() && attach(node, path) && isNew;
     }
 
-    /// Moves a watched tree to `path`. Returns false if the watch or the parent of `path` is unknown.
+    /// Records that a watched directory was moved to `path`, with everything below it.
+    ///
+    /// @return false if the watch is unknown, or if the parent of `path` is not in the tree
     synchronized boolean move(int watch, RelativePath path) {
         Watched node = byWatch.get(watch);
         return node != null && watch != root.watch && attach(node, path);
@@ -117,6 +121,7 @@ final class WatchTree {
         return parent != null;
     }
 
+    /// Records that there is no longer a directory at `path`.
     synchronized void leave(RelativePath path) {
         Watched node = find(path);
         if (node != null) {
@@ -146,6 +151,7 @@ final class WatchTree {
         return node;
     }
 
+    /// Removes a watch that the kernel has dropped.
     synchronized void dropped(int watch) {
         Watched node = byWatch.remove(watch);
         if (node != null) {
@@ -158,7 +164,9 @@ final class WatchTree {
         return !adrift.isEmpty();
     }
 
-    /// Removes the directories that are adrift, with their subdirectories, and returns their watch descriptors.
+    /// Removes all directories that were moved away and have not been found at a new path.
+    ///
+    /// @return the watch descriptors of those directories and of all their subdirectories
     synchronized List<Integer> removeAdrift() {
         List<Integer> watches = new ArrayList<>();
         adrift.forEach(node -> collect(node, watches));

@@ -33,6 +33,7 @@ public enum AttributeSelection {
         return number;
     }
 
+    /// @throws IllegalArgumentException if no selection has this number
     public static AttributeSelection of(int number) {
         return Arrays.stream(values())
                 .filter(selection -> selection.number == number)

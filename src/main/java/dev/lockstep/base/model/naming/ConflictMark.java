@@ -61,6 +61,7 @@ public final class ConflictMark {
         return wanted.isEmpty() ? whole : wanted;
     }
 
+    /// Decodes the bytes as Latin-1, which maps each byte to exactly one character.
     private static String latin(Bytes name) {
         return new String(name.unsafeArray(), StandardCharsets.ISO_8859_1);
     }

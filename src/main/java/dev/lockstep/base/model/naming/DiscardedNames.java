@@ -36,10 +36,12 @@ public final class DiscardedNames {
         return Pattern.compile(String.join("|", alternatives), Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
     }
 
+    /// Returns whether moving an entry from one path to the other discards it.
     public static boolean isDiscarding(RelativePath from, RelativePath to, Content content) {
         return !from.equals(to) && includes(to, content) && !includes(from, content);
     }
 
+    /// Returns whether the path is inside a recycle bin, or is the temporary name of a file.
     private static boolean includes(RelativePath path, Content content) {
         for (Name directory : path.parent().names()) {
             if (BIN.matcher(directory.toString()).matches()) {

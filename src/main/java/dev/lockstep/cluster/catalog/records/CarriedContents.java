@@ -42,6 +42,7 @@ final class CarriedContents {
         return numbers.isEmpty() ? 0 : numbers.getOrDefault(file.digest(), 0);
     }
 
+    /// @throws IllegalArgumentException if the command has no embedded file content with this number
     Content.File file(int number) {
         if (number < 1 || number > files.size()) {
             throw new IllegalArgumentException(
@@ -50,6 +51,8 @@ final class CarriedContents {
         return files.get(number - 1);
     }
 
+    /// @throws IllegalArgumentException if the file's size differs from the number of bytes that are embedded in
+    ///     the command for that file
     Content.File checked(Content.File file) {
         Bytes content = contents.isEmpty() ? null : contents.get(file.digest());
         if (content != null && content.size() != file.sizeBytes()) {

@@ -9,6 +9,7 @@ import dev.lockstep.base.wire.Wire;
 public record FolderSize(long entries, long bytes) {
     public static final FolderSize EMPTY = new FolderSize(0, 0);
 
+    /// Returns the larger entry count and the larger byte count of the two sizes.
     FolderSize max(FolderSize other) {
         return new FolderSize(Math.max(entries, other.entries), Math.max(bytes, other.bytes));
     }

@@ -36,6 +36,7 @@ public final class HistoryCodec {
             return new Latest(revision, what, by, path, superseded, provenance.finished());
         }
 
+        /// Combines this information with the entry's current state into a history record.
         public HistoryRecord record(Entry entry, Optional<HistoryRecord.Superseded> by) {
             HistoryRecord.State state = HistoryRecord.State.of(entry, provenance);
             return new HistoryRecord(entry.id(), revision, what, this.by, Optional.of(state), path, by);

@@ -49,6 +49,7 @@ public record HistoryRecord(
             return this == DROPPED || this == UNDONE;
         }
 
+        /// Returns whether the entry was removed from the catalog.
         public boolean isEnd() {
             return this == DELETED || this == RELEASED;
         }

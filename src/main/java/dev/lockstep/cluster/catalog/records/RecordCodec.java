@@ -31,6 +31,7 @@ public final class RecordCodec {
                 .build());
     }
 
+    /// @throws IllegalStateException if the record is damaged
     public static Entry entry(Bytes bytes) {
         return stored(
                 "entry",
@@ -77,6 +78,7 @@ public final class RecordCodec {
         };
     }
 
+    /// @throws IllegalStateException if the record is damaged
     public static <M, T> T stored(String what, Parser<M> parser, Bytes bytes, Function<M, T> reader) {
         try {
             return reader.apply(Messages.decode(parser, bytes));

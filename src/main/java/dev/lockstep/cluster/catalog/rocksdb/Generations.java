@@ -18,6 +18,7 @@ record Generations(Path directory) {
     private static final String NEXT = "current.next";
     private static final DurableFiles FILES = new DurableFiles();
 
+    /// Creates the directory if it is missing.
     static Generations in(Path directory) throws IOException {
         Files.createDirectories(directory);
         return new Generations(directory);
@@ -86,7 +87,8 @@ record Generations(Path directory) {
         FILES.sync(directory);
     }
 
-    /// The other directories were replaced, or left behind by a crash.
+    /// Removes all database directories except `kept`. These directories were replaced, or left behind by a
+    /// crash.
     synchronized void removeAllBut(Path kept) throws IOException {
         for (Path generation : DurableFiles.list(directory, PREFIX)) {
             if (!generation.equals(kept)) {

@@ -29,6 +29,7 @@ public interface OrderedStore extends AutoCloseable {
             forEach(Bytes.wrap(new byte[] {kind}), Bytes.wrap(new byte[] {(byte) (kind + 1)}), action);
         }
 
+        /// Like [#scan], but never stops early.
         default void forEach(Bytes from, Bytes to, BiConsumer<Bytes, Bytes> action) {
             scan(from, to, (key, value) -> {
                 action.accept(key, value);

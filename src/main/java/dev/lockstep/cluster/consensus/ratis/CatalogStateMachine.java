@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies the log to a [ReplicatedState], one entry at a time. A failure stops the node, so no entry is skipped.
+/// Applies the log to a [ReplicatedState], one entry at a time and in order. A failure stops the node, so no
+/// entry is ever skipped.
 final class CatalogStateMachine extends BaseStateMachine {
     private static final Logger log = LoggerFactory.getLogger(CatalogStateMachine.class);
 
@@ -138,7 +139,8 @@ final class CatalogStateMachine extends BaseStateMachine {
         onClose = beforeLogCloses;
     }
 
-    /// @param action runs when the leader changes. It must not block, because Ratis holds a lock meanwhile
+    /// @param action runs when the leader changes. The action must not block, because it runs while a Ratis lock
+    ///     is held
     void onNewLeader(Runnable action) {
         onNewLeader = action;
     }
@@ -363,7 +365,8 @@ final class CatalogStateMachine extends BaseStateMachine {
         }
     }
 
-    /// Ratis calls this method at a normal shutdown, and after an unexpected error, which it reports nowhere else.
+    /// Ratis calls this method at a normal shutdown, and also after an unexpected error. Ratis reports such an
+    /// error in no other way.
     @Override
     public void close() {
         failUnlessStopping();

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe.
 final class EarlyElection {
     private static final Logger log = LoggerFactory.getLogger(EarlyElection.class);
-    /// The delay between the attempts of two nodes. It exceeds an election's duration, so that no votes are split.
+    /// The delay between the election attempts of two nodes. It is longer than an election takes, because two
+    /// simultaneous elections would split the votes.
     private static final long TURN_MILLIS = 100;
 
     private final RaftServer server;

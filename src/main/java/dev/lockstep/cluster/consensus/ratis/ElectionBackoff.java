@@ -52,6 +52,7 @@ final class ElectionBackoff {
             // Ratis reads the two timeouts separately, and must never see a maximum below the minimum.
             long minBefore =
                     RaftServerConfigKeys.Rpc.firstElectionTimeoutMin(settings).toLong(TimeUnit.MILLISECONDS);
+            // The maximum is set before the minimum, because the maximum must never be below the minimum.
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
                     settings, RatisSettings.millis(Math.max(2 * millis, minBefore)));
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, RatisSettings.millis(millis));

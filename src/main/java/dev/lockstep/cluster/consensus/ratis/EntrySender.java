@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// A high-latency follower receives the entries compressed, and only as many at a time as the congestion window
 /// of its link allows.
 final class EntrySender extends GrpcLogAppender {
-    /// The wait before unacknowledged entries are resent. It lets Ratis process an acknowledgement that has arrived.
+    /// The time after which unacknowledged entries are resent. The delay gives Ratis enough time to process an
+    /// acknowledgement that has just arrived.
     private static final long UNCONFIRMED_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final AwaitForSignal signal = new KeptSignal("entry-sender");
@@ -48,7 +49,8 @@ final class EntrySender extends GrpcLogAppender {
         this.term = server.getInfo().getCurrentTerm();
     }
 
-    /// Returns the index of the last entry that the follower has acknowledged to this sender, with the leader's term.
+    /// Returns the index of the last entry that the follower has acknowledged to this sender, together with the
+    /// term of this leader.
     TermIndex confirmed() {
         return TermIndex.valueOf(term, getFollower().getMatchIndex());
     }
@@ -94,7 +96,8 @@ final class EntrySender extends GrpcLogAppender {
                 || (unconfirmed.isLate(getFollower().getNextIndex()) && RatisInternals.isConnected(this));
     }
 
-    /// Wakes up the sending thread if there is something to send. Ratis calls this after each follower's answer.
+    /// Wakes up the sending thread if there is something to send. Ratis calls this method often, including after
+    /// each answer from any follower.
     @Override
     public void notifyLogAppender() {
         unconfirmed.confirmed(getFollower().getMatchIndex());

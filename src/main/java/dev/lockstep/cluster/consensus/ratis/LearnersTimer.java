@@ -59,7 +59,8 @@ final class LearnersTimer {
         return vote.get();
     }
 
-    /// Stops the election timer thread of a learner. The caller must not hold the lock of `division`.
+    /// Stops the election timer thread if this node is a learner. The caller must not hold the lock of
+    /// `division`.
     static void end(RaftServer.Division division) {
         if (division.getInfo().getCurrentRole() == RaftPeerRole.LISTENER) {
             stop(division).join();

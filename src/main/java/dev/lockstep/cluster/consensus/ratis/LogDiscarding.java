@@ -58,6 +58,8 @@ record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, 
         return true;
     }
 
+    /// Returns a matcher for each file in `directory` whose name matches the pattern `name`. A file is included
+    /// only if the first number in its name is at most `logIndex`.
     private static List<Matcher> named(Path directory, Pattern name, long logIndex) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> name.matcher(file.getFileName().toString()))

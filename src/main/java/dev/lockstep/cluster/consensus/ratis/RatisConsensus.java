@@ -94,7 +94,8 @@ public final class RatisConsensus implements Consensus {
     private static final Duration MEMBERS_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration TRANSFER_RETRIES = Duration.ofSeconds(10);
     private static final Executor TRANSFER_PAUSE = CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
-    /// The silence after which a peer counts as unresponsive. A healthy peer sends several Raft messages a second.
+    /// The time without a message after which a peer counts as unresponsive. A healthy peer sends Raft messages
+    /// several times per second.
     private static final long UNHEARD_MILLIS = 1_500;
 
     private final RatisConfig config;
@@ -423,7 +424,8 @@ public final class RatisConsensus implements Consensus {
                 .thenApply(answer -> answer.buffer().getLong());
     }
 
-    /// Answers the calls of other nodes, each on its own virtual thread. Only the leader answers most of them.
+    /// Answers the calls of other nodes. Most calls are answered only if this node is the leader. Each call runs
+    /// on its own virtual thread.
     Bytes serve(String method, Bytes request) throws IOException, InterruptedException {
         if (method.equals(TERM)) {
             return leadership.answer();

@@ -54,6 +54,7 @@ final class SilentPeers {
         this.reconnect = reconnect;
     }
 
+    /// Returns an action that closes the Raft connection to a peer on a separate thread.
     static Consumer<RaftPeerId> reconnecting(RaftServer server) {
         return peer -> Thread.ofVirtual().name("reconnect").start(() -> {
             // Without the interrupt, Ratis would wait 3 s for the calls on the dead connection to finish.

@@ -105,7 +105,8 @@ final class SnapshotCatchUp {
         return true;
     }
 
-    /// Returns the first log index that must be kept for this follower, or else [Long#MAX_VALUE]. Thread-safe.
+    /// Returns the first log index that must be kept for this follower, or [Long#MAX_VALUE] if there is none.
+    /// Thread-safe.
     long neededIndex() {
         boolean isAlive =
                 sender.isRunning() && follower.getLastRpcResponseTime().elapsedTimeMs() < SILENCE_MAX.toMillis();

@@ -45,7 +45,8 @@ import org.apache.ratis.util.ProtoUtils;
 ///
 /// This node also sends its vote only after the vote is on disk. Thread-safe.
 final class StoredEntries extends ForwardingRaftServer {
-    /// The maximum wait for entries to reach the disk. The request then fails, and the leader resends the entries.
+    /// The maximum wait for entries to reach the disk. After this time the request fails, and the leader resends
+    /// the entries.
     private static final Duration WRITE_MAX = Duration.ofSeconds(10);
 
     /// The maximum wait for earlier entries to be applied. The wait is shorter than the leader's request timeout,
@@ -181,7 +182,8 @@ final class StoredEntries extends ForwardingRaftServer {
         request.getEntriesList().forEach(entry -> RatisInternals.dropTransaction(division, TermIndex.valueOf(entry)));
     }
 
-    /// Appends the entries of one request at a time. Returns once they are in the in-memory log.
+    /// Appends the entries of a request to the log. Only one request is processed at a time. Returns once the
+    /// entries are in the in-memory log.
     private synchronized CompletableFuture<AppendEntriesReplyProto> appendInTurn(AppendEntriesRequestProto request)
             throws IOException {
         RaftServer.Division division = division(request.getServerRequest());
@@ -274,7 +276,9 @@ final class StoredEntries extends ForwardingRaftServer {
         }
     }
 
-    /// Returns whether the request's entries are committed, but this node has not applied all earlier entries.
+    /// Returns whether this node lags so far behind that the acknowledgement should be delayed. This is the case
+    /// if the entries of the request are already committed, and this node has not applied all earlier entries
+    /// yet.
     private boolean isFarAhead(AppendEntriesRequestProto request) {
         return request.getLeaderCommit()
                         >= request.getEntries(request.getEntriesCount() - 1).getIndex()

@@ -56,7 +56,8 @@ public final class Gate implements ServerInterceptor {
     /// How long this node remembers that a caller's Lockstep version is incompatible. A running member always
     /// calls again within this time, even after its last call was refused.
     private static final long MISFIT_NANOS = Duration.ofSeconds(30).toNanos();
-    /// Delays the warning about an unknown key, because a new member may call before this node knows of its join.
+    /// Delays the warning about an unknown key, because a new member may call before this node has learned that
+    /// the caller has joined.
     private static final Executor NEWCOMERS = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
     private static final Logger log = LoggerFactory.getLogger(Gate.class);
 
@@ -68,6 +69,7 @@ public final class Gate implements ServerInterceptor {
     private final Map<String, IncompatiblePeer> misfits = new ConcurrentHashMap<>();
     private volatile @Nullable Predicate<StoreId> members;
 
+    /// A caller whose version is incompatible with this node's version.
     private record IncompatiblePeer(String why, long atNanos) {
         private boolean isCurrent() {
             return System.nanoTime() - atNanos < MISFIT_NANOS;
@@ -85,6 +87,7 @@ public final class Gate implements ServerInterceptor {
         members = allowed;
     }
 
+    /// Returns a human-readable message for each member that has called this node with an incompatible version.
     List<String> misfits() {
         return misfits.values().stream()
                 .filter(IncompatiblePeer::isCurrent)
@@ -93,7 +96,8 @@ public final class Gate implements ServerInterceptor {
                 .toList();
     }
 
-    /// See [PeerBuild#misfit].
+    /// @return the reason why the caller's version is incompatible with this node's version, or empty if it is
+    ///     compatible
     private Optional<String> misfit(Metadata headers) {
         PeerBuild other = PeerBuild.of(headers);
         if (other == null) {
@@ -264,7 +268,8 @@ public final class Gate implements ServerInterceptor {
                 : new Refused("the caller claims to be " + sender + ", but that node has a different key");
     }
 
-    /// Checks each Raft message, because the sender may be removed from the cluster while its stream stays open.
+    /// Checks each Raft message individually, because the sender may be removed from the cluster while its gRPC
+    /// stream stays open.
     private final class RaftMessages<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ServerCall<Q, ?> call;
         private final Caller caller;

@@ -82,7 +82,8 @@ final class PeerChannel {
         return exchange.answer;
     }
 
-    /// Makes the next call open a new connection, unless the connection `used` has already been replaced.
+    /// Makes the next call open a new connection. Does nothing if the connection `used` has already been
+    /// replaced.
     private synchronized void renew(Connection used) {
         if (used.equals(connection)) {
             channel.enterIdle();

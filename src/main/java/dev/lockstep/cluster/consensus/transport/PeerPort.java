@@ -59,7 +59,8 @@ public final class PeerPort implements PeerCalls {
     /// The name prefix of the calls that nodes may make before they are members.
     public static final String OPEN = "join.";
     private static final MethodDescriptor<Frame, Frame> CALL = method("Call");
-    /// Like [#CALL], but both directions are encoded with [Compression]. Older versions lack this method.
+    /// Like [#CALL], but the request and the answer are encoded with [Compression]. Older versions lack this
+    /// method.
     private static final MethodDescriptor<Frame, Frame> COMPRESSED_CALL = method("CompressedCall");
 
     /// The gRPC logger. Its level is raised, so that gRPC does not print a startup message to standard error. The
@@ -194,7 +195,8 @@ public final class PeerPort implements PeerCalls {
         }
     }
 
-    /// Adds the calls and streams of this port to a gRPC server, and puts the [Gate] in front of all its services.
+    /// Adds the calls and streams of this port to a gRPC server, and puts the [Gate] in front of all services of
+    /// that server.
     public NettyServerBuilder serveOn(NettyServerBuilder builder) {
         return streams.shareOn(builder)
                 .callExecutor(new HandedOn())
@@ -339,7 +341,8 @@ public final class PeerPort implements PeerCalls {
         return channel(peer).call(peer.address(), CALL, frame(method, request), deadline, isDirect);
     }
 
-    /// Completes `to` with the result of `from`. Unlike `thenApply`, it does not wrap an exception.
+    /// Completes `to` with the result of `from`. Unlike `thenApply`, this method does not wrap the exception of a
+    /// failed future.
     private static void relay(CompletableFuture<Bytes> from, CompletableFuture<Bytes> to) {
         var _ = from.whenComplete((value, failure) -> {
             boolean _ = failure == null ? to.complete(value) : to.completeExceptionally(failure);

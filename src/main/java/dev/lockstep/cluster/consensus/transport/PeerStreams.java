@@ -48,7 +48,8 @@ public final class PeerStreams implements AutoCloseable {
     private final Set<Stream> accepted = ConcurrentHashMap.newKeySet();
     private volatile Service service = Stream::close;
 
-    /// Serves a stream from another member on its own thread, and may block. The stream is closed afterwards.
+    /// Serves a stream that another member has opened. The service runs on its own thread, and may block. The
+    /// stream is closed afterwards.
     @FunctionalInterface
     public interface Service {
         /// @throws IOException if the peer closes the stream or it breaks
@@ -74,7 +75,8 @@ public final class PeerStreams implements AutoCloseable {
                 .workerEventLoopGroup(calls);
     }
 
-    /// Sets the service for incoming streams, which are closed immediately until then.
+    /// Sets the service for incoming streams. Until this method is called, incoming streams are closed
+    /// immediately.
     public void serve(Service theService) {
         service = theService;
     }

@@ -70,7 +70,8 @@ public final class RaftMembers {
                 .build();
     }
 
-    /// Returns the member as a non-voting Ratis peer, which a joining node is until it receives a member list.
+    /// Returns the member as a non-voting Ratis peer. A joining node uses this peer for itself until it has
+    /// received a member list.
     public static RaftPeer learner(Member member) {
         return RaftPeer.newBuilder(peer(member))
                 .setStartupRole(RaftPeerRole.LISTENER)
@@ -90,6 +91,7 @@ public final class RaftMembers {
                         member.node().equals(newcomer.node()) && !member.store().equals(newcomer.store()));
     }
 
+    /// Returns the members that have no vote after the change.
     public static List<RaftPeer> learners(Collection<RaftPeer> before, MemberChange change) {
         List<RaftPeer> after = changed(before, change, Standing.LEARNER);
         if (change.standing().isReader()) {

@@ -95,7 +95,8 @@ public final class Joining implements AutoCloseable {
             this.key = KeyFile.readOrMake(files, home.state());
             Optional<FolderMarker> marker = FolderMarker.read(home.folder());
             this.markedFor = marker.map(FolderMarker::cluster);
-            // A marker whose state directory was removed is ignored, so that the folder can be used to join again.
+            // The folder's marker names a state directory. If that directory was removed, the marker is
+            // ignored, so that the folder can be used to join again.
             boolean isOwned = marker.isPresent() && marker.get().hasState();
             this.own = new LocalStore(home, files, marker.filter(_ -> isOwned));
             requireBlank();
@@ -321,7 +322,8 @@ public final class Joining implements AutoCloseable {
         return key.store();
     }
 
-    /// Removes what this object has created. It is called if the process exits before joining is complete.
+    /// Removes the files and directories that this object created. This method is called if the process exits
+    /// before joining is complete.
     public void undo() {
         try {
             close();

@@ -110,7 +110,8 @@ public record Seeds(List<Address> listed) {
         if (seed.port() == own.port() && found.stream().anyMatch(one -> isOwnName(seed, one))) {
             return Stream.of(own);
         }
-        // A machine with an IPv4 and an IPv6 address listens on only one, so this node's address family is used.
+        // A machine that has both an IPv4 and an IPv6 address listens on only one of them. Use the same
+        // address family as this node.
         List<Address> alike = found.stream()
                 .filter(one -> (one instanceof Inet6Address) == own.host().contains(":"))
                 .map(InetAddress::getHostAddress)
@@ -120,7 +121,8 @@ public record Seeds(List<Address> listed) {
         return alike.isEmpty() ? Stream.of(seed) : alike.stream();
     }
 
-    /// On Debian, `/etc/hosts` maps the machine's own host name to a loopback address.
+    /// Returns whether `seed` is this machine's own host name. On Debian, `/etc/hosts` maps that name to a
+    /// loopback address.
     private static boolean isOwnName(Address seed, InetAddress found) {
         return found.isLoopbackAddress() && !seed.host().equals("localhost") && !OwnAddress.isLiteral(seed.host());
     }

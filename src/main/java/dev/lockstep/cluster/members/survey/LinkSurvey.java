@@ -76,7 +76,8 @@ public final class LinkSurvey {
         this.wanted = new PreferredLeader(new DurableFiles(), state);
     }
 
-    /// Starts the measurements that are due, and checks the choice of the leader, without waiting for a peer.
+    /// Starts the measurements that are due, and periodically checks the choice of the leader. Does not wait for
+    /// any peer.
     public Optional<Duration> round() {
         List<Member> others = others();
         visits.keySet().retainAll(others.stream().map(Member::store).toList());
@@ -110,7 +111,10 @@ public final class LinkSurvey {
         return members.all().stream().filter(one -> !one.node().equals(self)).toList();
     }
 
-    /// Measures the round-trip time, exchanges the greeting, and returns whether the member answered.
+    /// Measures the round-trip time to a member and exchanges the periodic status message (the *greeting*) with
+    /// that member.
+    ///
+    /// @return whether the member answered
     private boolean visit(Member member) {
         try {
             RoundTrips.measure(member.address(), links.to(member.node()));
@@ -145,7 +149,8 @@ public final class LinkSurvey {
         try {
             wanted.take(greeting.getWish());
         } catch (IOException full) {
-            // The peers report the chosen leader in every greeting, so storing it is soon retried.
+            // The failure is harmless. The peers report the administrator's chosen leader in every periodic
+            // call, so storing it is soon retried.
             log.atDebug()
                     .addKeyValue("cause", full.toString())
                     .log("could not save which node is pinned as the leader");

@@ -23,7 +23,8 @@ public sealed class WriteRefused extends CodedException permits InsufficientSpac
         return refused;
     }
 
-    /// Returns the reason if a disk error on this node or on a peer caused the failure, and otherwise empty.
+    /// Extracts the reason from a failure that was caused by a disk error on this node or on a peer. Returns an
+    /// empty result for any other failure.
     public static Optional<String> reason(@Nullable Throwable failure) {
         return Causes.find(failure, CodedException.class)
                 .filter(cause -> cause instanceof WriteRefused || cause.code() == ErrorCode.NO_SPACE)

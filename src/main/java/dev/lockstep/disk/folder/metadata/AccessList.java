@@ -49,6 +49,7 @@ public final class AccessList {
         return who.length() > OWNER.length();
     }
 
+    /// Returns the list that is equivalent to the given permission bits.
     public static AccessList of(int mode) {
         AccessList list = new AccessList();
         list.rules.put(OWNER, mode >> 6 & ALL);

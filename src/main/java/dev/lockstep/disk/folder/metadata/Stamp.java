@@ -69,6 +69,7 @@ public record Stamp(
                 && isAllowedAs(other);
     }
 
+    /// Whether this stat data describes the same file as `before`, with a larger size.
     public boolean isLongerThan(Stamp before) {
         return isSameInode(before) && sizeBytes > before.sizeBytes;
     }
@@ -108,6 +109,7 @@ public record Stamp(
         return with(kept | permissions, owner, group, newLists, extended);
     }
 
+    /// Returns a copy with the mode, the access control lists and the extended attributes of `other`.
     public Stamp allowing(Stamp other) {
         return with(other.mode, owner, group, other.lists, other.extended);
     }
@@ -117,6 +119,7 @@ public record Stamp(
         return with(mode, owner, group, readLists, extended);
     }
 
+    /// Returns a copy with the access control lists and the extended attributes of `other`.
     public Stamp completedBy(Stamp other) {
         return having(other.lists).with(other.extended);
     }

@@ -54,6 +54,7 @@ public final class RocksIndexStore implements IndexStore {
         this.writeOptions = new WriteOptions();
     }
 
+    /// @throws DamagedIndex if the index is damaged
     public static RocksIndexStore open(Path directory) throws IOException {
         return new RocksIndexStore(directory, false);
     }

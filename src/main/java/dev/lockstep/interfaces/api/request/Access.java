@@ -88,6 +88,7 @@ public final class Access {
         return secret;
     }
 
+    /// Checks that a secret is well-formed, and that no credential with another name has it.
     public void requireUsable(String secret, String name) {
         if (!SECRET.matcher(secret).matches()) {
             throw new IllegalArgumentException("invalid secret; use a secret that `lockstep access add` has printed");
@@ -97,12 +98,14 @@ public final class Access {
         }
     }
 
+    /// Removes a credential, and returns whether it existed.
     public synchronized boolean remove(String name) throws IOException {
         boolean wasThere = credentials.remove(name) != null;
         write();
         return wasThere;
     }
 
+    /// Returns the role of each credential, by the name of the credential.
     public synchronized Map<String, String> list() {
         Map<String, String> roles = new TreeMap<>();
         credentials.forEach(

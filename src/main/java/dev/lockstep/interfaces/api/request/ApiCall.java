@@ -90,11 +90,14 @@ public record ApiCall(
         return Optional.ofNullable(request.getParameter("revision")).map(Revision::parse);
     }
 
+    /// Returns the request body as a record.
+    ///
     /// @param type one of the records in `RequestBodies`
     public <T extends Record> T body(Class<T> type) {
         return RecordJson.read(body, type);
     }
 
+    /// Checks that a required field of the request body is not empty, and returns its value.
     public static String required(String name, String value) {
         if (value.isEmpty()) {
             throw new IllegalArgumentException("the request body must contain the field '" + name + "'");
@@ -196,7 +199,8 @@ public record ApiCall(
         report(() -> new Responses.Done(true, null, null, action.run().orElse(null), null));
     }
 
-    /// Like [#report], for an action that has no result.
+    /// Runs an action that has no result, and responds that it is done. If the action fails, responds with 409
+    /// and the reason.
     public void perform(Action action) throws IOException, InterruptedException {
         act(() -> {
             action.run();

@@ -39,6 +39,7 @@ public record Authorizer(Node node, Access access, Callers callers) {
     private static final Pattern AUTHORITY = Pattern.compile("(\\[[^]]*]|[^:]*)(?::\\d{1,5})?");
     private static final String BEARER = "Bearer ";
 
+    /// Headers that proxies add to the requests that they forward.
     private static final List<String> PROXIES = List.of("Forwarded", "Via", "X-Forwarded-For");
 
     public sealed interface Decision {}
@@ -216,7 +217,8 @@ public record Authorizer(Node node, Access access, Callers callers) {
                 .flatMap(cookie -> access.ofSession(cookie.getValue()));
     }
 
-    /// Sets status 401 with a `Bearer` challenge (RFC 6750, section 3), for which browsers show no prompt.
+    /// Sets status 401 with a `Bearer` challenge (RFC 6750, section 3). This scheme does not make browsers prompt
+    /// for a password.
     public static void challenge(HttpServletRequest request, HttpServletResponse response) {
         response.setStatus(HttpServletResponse.SC_UNAUTHORIZED);
         boolean isRefused = request.getHeader("Authorization") != null;

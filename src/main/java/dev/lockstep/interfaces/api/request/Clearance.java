@@ -63,10 +63,12 @@ public final class Clearance {
         return isGuest;
     }
 
+    /// Returns whether the sender's credential is valid for only one directory.
     public boolean isConfined() {
         return credential != null && credential.directory().isPresent();
     }
 
+    /// Returns whether a path is outside the directory to which the sender is confined.
     public boolean isOutside(RelativePath path) {
         return credential != null && !path.startsWith(credential.directory().orElse(RelativePath.ROOT));
     }
@@ -79,7 +81,8 @@ public final class Clearance {
 
     // --- the path of the request ---
 
-    /// On success, remembers the revisions of the checked entries for [#isAsChecked].
+    /// Checks whether a guest (an unprivileged local user) may perform an operation on a path. On success,
+    /// remembers the revisions of the checked entries for [#isAsChecked].
     ///
     /// @return a one-line reason for the refusal, or empty if the operation is allowed
     Optional<String> refusal(Wish wish, RelativePath path, Optional<Revision> revision)
@@ -118,6 +121,7 @@ public final class Clearance {
             }
 
             // The permission check becomes stale if this or another request creates the parent directories.
+            // In that case, repeat the check so that the write can be retried.
             @Override
             public boolean renew() throws IOException, InterruptedException {
                 Permit old = permit;
@@ -162,6 +166,7 @@ public final class Clearance {
 
     // --- other paths ---
 
+    /// Returns whether the sender may list a directory and read the attributes of its entries.
     public boolean mayList(RelativePath directory) {
         if (listed.size() == CACHED_MAX) {
             listed.clear();
@@ -187,11 +192,13 @@ public final class Clearance {
         return false;
     }
 
+    /// Returns whether the sender may read the file at a path, or the deleted file that had this path.
     public boolean mayRead(RelativePath path) {
         return may(Wish.READ, path);
     }
 
-    /// For a guest, the result is false unless `file` is the current revision at `path`.
+    /// Returns whether the sender may read the content of `file`. For a guest (an unprivileged local user), the
+    /// result is false unless `file` is the current revision at `path`.
     public boolean mayRead(RelativePath path, Entry file) {
         return !isGuest
                 || (mayRead(path)
@@ -201,6 +208,7 @@ public final class Clearance {
                                 .isPresent());
     }
 
+    /// Returns whether the sender may see the name of an entry or of a deleted file.
     public boolean maySee(RelativePath path, boolean isDeleted) {
         return mayFind(path) && (!isDeleted || mayRead(path));
     }

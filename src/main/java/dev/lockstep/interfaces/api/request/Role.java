@@ -16,6 +16,9 @@ public enum Role {
         return compareTo(needed) >= 0;
     }
 
+    /// Returns the role with this name.
+    ///
+    /// @throws IllegalArgumentException if the role does not exist
     public static Role parse(String name) {
         return Stream.of(READ, WRITE, ADMIN)
                 .filter(role -> role.toString().equalsIgnoreCase(name.strip()))

@@ -98,6 +98,7 @@ public final class AccessCommand extends JsonCommand {
             }
         }
 
+        /// Adds the credential to the cluster of each node, and returns its secret.
         private String addEverywhere(List<ApiClient> nodes) throws IOException {
             String secret = "";
             for (ApiClient node : nodes) {

@@ -92,7 +92,8 @@ public final class DashboardCommand extends ApiCommand {
         ApiClient.Answer answer = node.post(LINK, new RequestBodies.SignIn(role, name), TIMEOUT);
         Responses.Done made = (isForAll ? answer : answer.orFail()).as(Responses.Done.class);
         String link = Objects.requireNonNullElse(made.command(), "");
-        // A busy node may be slow to answer, so the path is requested only if it will be printed.
+        // Request the folder's path from the node only if the path will be printed. A busy node may be slow
+        // to answer, and would delay the output needlessly.
         String folder = isForAll || !links.isEmpty() ? node.status().folder() : "";
         int query = link.indexOf('?');
         links.add(

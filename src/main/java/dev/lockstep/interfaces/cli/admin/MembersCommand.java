@@ -39,7 +39,8 @@ public final class MembersCommand extends JsonCommand {
     protected int execute() throws IOException, InterruptedException {
         ApiClient client = api.connect();
         if (isJson) {
-            // This request makes the node fetch the versions of the members, which the JSON output includes.
+            // The JSON output includes the Lockstep version of each member. This request makes the node
+            // fetch those versions.
             var _ = client.get("/v1/cluster");
         }
         ApiClient.Answer response = client.get("/v1/members");

@@ -72,6 +72,8 @@ public final class SyncCommand extends JsonCommand {
         return isFromAll ? gather(api.connect()) : commit(api.connect());
     }
 
+    /// Implements `--from-all`, which waits for the changes from all reachable servers. Repeats the request with
+    /// a timeout that doubles each time. Between requests, prints the files that are still pending.
     private int gather(ApiClient client) throws IOException {
         String uri = "/v1/gather/" + (path == null ? "" : PathArgument.uri(path, client));
         long deadline = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
@@ -142,6 +144,7 @@ public final class SyncCommand extends JsonCommand {
         return settled(report.done(), report.unsettled());
     }
 
+    /// Returns the end of the success message, which says which servers have written the changes to disk.
     static String where(boolean isEverywhere, boolean isUp, SyncReport report) {
         List<String> skipped = new ArrayList<>(report.joining());
         if (isEverywhere) {

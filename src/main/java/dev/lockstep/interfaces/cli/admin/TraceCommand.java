@@ -52,7 +52,8 @@ public final class TraceCommand extends JsonCommand {
         return ExitCode.OK;
     }
 
-    /// These lines go to standard error, so that scripts that read standard output get only the table.
+    /// Prints the state of the file on each server. The lines go to standard error, so that scripts that read
+    /// standard output get only the table.
     private void printServers(ApiClient client) throws IOException {
         try {
             client.get("/v1/state/" + PathArgument.uri(path, client))

@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
                 + " list of files), and list any differences.")
 public final class VerifyCommand extends ApiCommand {
     private static final Duration STEP = Duration.ofSeconds(2);
-    /// The node enforces its own timeouts, which grow with the size of the folder, so this one is very long.
+    /// How long the client waits for the node's response. This is very long because the node enforces its own
+    /// timeouts, which grow with the size of the folder.
     private static final Duration ANSWER_MAX = Duration.ofHours(4);
 
     @Option(names = "--json", description = "Print the API's JSON.")

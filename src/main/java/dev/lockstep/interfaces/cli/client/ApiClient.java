@@ -113,6 +113,7 @@ public final class ApiClient {
             return this;
         }
 
+        /// Converts this response into an exception, for a status code that the caller does not expect.
         public Refused refusal() {
             return new Refused(statusCode, body);
         }
@@ -172,12 +173,16 @@ public final class ApiClient {
         return new ApiClient(address, new InetSocketAddress(address.host(), address.port()));
     }
 
+    /// Creates a client for a Unix socket.
+    ///
+    /// @param socket the API socket of the node
     /// @param address the TCP address of the same node, which is shown in messages
     static ApiClient at(Path socket, Address address) {
         return new ApiClient(address, UnixDomainSocketAddress.of(socket));
     }
 
-    /// Signals that no node responds. `fact` describes the problem, and `wayOut` tells the user how to fix it.
+    /// Signals that no node responds. The message has two parts: `fact` describes the problem, and `wayOut` tells
+    /// the user how to fix it.
     public static final class Unreachable extends IOException {
         private final String fact;
         private final String wayOut;
@@ -214,6 +219,9 @@ public final class ApiClient {
         throw unreachable(candidates, wayOut(given, data, config));
     }
 
+    /// Connects to all nodes on this machine that respond, or only to the node that the arguments select.
+    ///
+    /// @return at least one client
     static List<ApiClient> connectAll(@Nullable String given, @Nullable Path data, @Nullable Path config)
             throws IOException {
         List<Candidate> candidates = candidates(given, data, config);
@@ -409,10 +417,14 @@ public final class ApiClient {
         return "If-Match: \"" + revision + "\"\r\n";
     }
 
+    /// Sends a POST request and returns the response body as a stream, so that the caller can read it as it
+    /// arrives.
     InputStream openPost(String path, Record asked) throws IOException {
         return content(send("POST", path, JSON, RecordJson.write(asked), OPEN_TIMEOUT));
     }
 
+    /// Sends a request to restore a file.
+    ///
     /// @param ifMatch the revision that the file must currently have, or null to restore unconditionally
     public Answer restore(String path, @Nullable String ifMatch, Duration timeout) throws IOException {
         return post(path, new RequestBodies.Timed(timeout.toMillis()), timeout, ifMatch);

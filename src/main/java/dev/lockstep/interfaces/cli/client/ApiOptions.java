@@ -193,6 +193,7 @@ public final class ApiOptions {
         }
     }
 
+    /// Prints the reason why a node refused a request, and returns the matching exit status.
     public static int refused(ApiClient.Refused refused) {
         System.err.println("lockstep: " + refused.getMessage());
         return ExitCode.of(refused.statusCode());

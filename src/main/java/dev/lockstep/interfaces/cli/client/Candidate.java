@@ -40,6 +40,9 @@ public record Candidate(
         return new Candidate(address, null, null, false, null);
     }
 
+    /// Returns the nodes of a demo, sorted by port.
+    ///
+    /// @param data the data directory of the demo
     static List<Candidate> announced(Path data) throws IOException {
         List<Candidate> found = new ArrayList<>();
         Path states = data.resolve(".lockstep");
@@ -94,7 +97,8 @@ public record Candidate(
             PortOwner.requireTrusted(address);
         }
         ApiClient client = ApiClient.at(address);
-        // The expected node may have exited, and another node may be using the port.
+        // Check that the right node answers. The expected node may have exited, and another node may be using the
+        // port.
         boolean isRight = client.answers() && (state == null || isAlive(state) || isMeant(client, state));
         return isRight && hasFolder(client) ? client : null;
     }

@@ -15,6 +15,8 @@ public final class ChangeStream {
     private final String question;
     private String since;
 
+    /// One batch of changes from the node.
+    ///
     /// @param index the log index up to which all changes have been delivered, including this batch
     public record Page(String index, List<Received> changes) {}
 

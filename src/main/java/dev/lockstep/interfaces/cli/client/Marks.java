@@ -59,6 +59,7 @@ public final class Marks {
         return lines;
     }
 
+    /// Returns the log index of each mark, by the name of the mark.
     public Map<String, Long> all() {
         Map<String, Long> all = new LinkedHashMap<>();
         lines.stream()
@@ -72,7 +73,8 @@ public final class Marks {
         return Optional.ofNullable(all().get(name)).map(String::valueOf);
     }
 
-    /// Returns false if the file was changed concurrently. The caller must then read the marks again and retry.
+    /// Adds a mark. Returns false if the marks file was changed concurrently. The caller must then read the marks
+    /// again and retry.
     public boolean add(String name, String logIndex) throws IOException {
         lines.add(name + " " + logIndex + " " + Instant.now().truncatedTo(ChronoUnit.SECONDS));
         ApiClient.Answer answer = client.replace("/v1/files/" + FILE, revision, String.join("\n", lines) + "\n");

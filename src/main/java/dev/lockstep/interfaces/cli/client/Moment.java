@@ -40,7 +40,9 @@ public final class Moment {
                 : "-";
     }
 
-    /// Like [#parse], but also accepts the name of a mark.
+    /// Parses a point in time like [#parse], but also accepts the name of a mark.
+    ///
+    /// @return a log index or an ISO 8601 time
     public static String of(String text, ApiClient client) throws IOException {
         try {
             return parse(text, HERE);

@@ -38,6 +38,7 @@ public record PathArgument(String uri, Optional<String> revision) {
         return parse(text, path -> PathResolver.find(path, client));
     }
 
+    /// Resolves a path that has no revision suffix, and percent-encodes it for the API.
     public static String uri(String text, ApiClient client) throws IOException {
         return encode(PathResolver.find(text, client));
     }
@@ -61,6 +62,8 @@ public record PathArgument(String uri, Optional<String> revision) {
         return uri.toString();
     }
 
+    /// Returns the query string that selects the revision. If `isLocal` is set, the query also tells the node to
+    /// answer without consulting the cluster.
     public String query(boolean isLocal) {
         String asked = revision.map(value -> "revision=" + value).orElse("");
         String local = isLocal ? "consistency=local" : "";

@@ -50,7 +50,8 @@ public record RewindRequest(ApiClient client, String path, String to, String nod
         String last = last(lines);
         Responses.Rewound result = ApiClient.read(last, Responses.Rewound.class);
         if (result.undo() != null) {
-            // The user may read the restored files from the folder as soon as the command exits.
+            // Wait for the restored files, because the user may read them from the folder as soon as the command
+            // exits.
             var _ = client.sync(PLACING_MAX);
         }
         if (isJson) {

@@ -28,6 +28,8 @@ public record ConfigFile(Path path, Map<String, String> values) {
     public static final Path OF_MACHINE = Path.of("/etc/lockstep/lockstep.toml");
 
     private static final String QUOTES = "[\"'`\u00b4\u00ab\u00bb\u2018-\u201f]*";
+    /// Matches a line that looks like a setting, even if the line is not valid TOML. The match is used to suggest
+    /// a correction in the error message.
     private static final Pattern SETTING =
             Pattern.compile("(?U)\\s*(?<key>[a-z-]+)\\s*[=:]?\\s*" + QUOTES + "(?<value>.*?)" + QUOTES + "[\\s;,]*");
 
@@ -35,6 +37,8 @@ public record ConfigFile(Path path, Map<String, String> values) {
         values = new LinkedHashMap<>(values);
     }
 
+    /// Returns the default configuration file. That is `$LOCKSTEP_CONFIG` if the variable is set. Otherwise it is
+    /// the system-wide file for root, and a file in the user's configuration directory for other users.
     public static Path usual() {
         String named = System.getenv("LOCKSTEP_CONFIG");
         if (named != null) {
@@ -102,7 +106,8 @@ public record ConfigFile(Path path, Map<String, String> values) {
                 .orElseThrow();
     }
 
-    /// Returns the Levenshtein distance (Wagner and Fischer, 1974).
+    /// Returns the Levenshtein distance: the number of characters to insert, delete or replace (Wagner and
+    /// Fischer, 1974).
     public static int distance(String from, String to) {
         int[] above = IntStream.rangeClosed(0, to.length()).toArray();
         for (int i = 1; i <= from.length(); i++) {
@@ -150,6 +155,8 @@ public record ConfigFile(Path path, Map<String, String> values) {
         }
     }
 
+    /// Sets a key in the text of a configuration file. If the key already has a line, that line is replaced.
+    /// Otherwise, a commented-out line for the key is replaced, or a new line is appended.
     private static String with(String text, String key, String value) {
         String line = key + " = \"" + Toml.tomlEscape(value) + "\"";
         for (String before : List.of("", "#")) {

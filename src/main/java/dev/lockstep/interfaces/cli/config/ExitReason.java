@@ -60,12 +60,16 @@ public final class ExitReason {
         Files.deleteIfExists(state.resolve(FILE));
     }
 
+    /// Checks that the node was not removed from its cluster.
+    ///
+    /// @throws StartRefused if the node exited because it was removed
     public static void requireNotRemoved(Path state) throws StartRefused {
         if (isOfRemoval(state)) {
             throw new StartRefused(of(state).orElse("") + ": rm -r " + state);
         }
     }
 
+    /// Returns the stored reason, or an empty result if none is stored or this user may not read the file.
     public static Optional<String> of(Path state) {
         return read(state).map(text -> text.split(CODE, 2)[0]);
     }
@@ -78,6 +82,7 @@ public final class ExitReason {
         }
     }
 
+    /// Returns the time at which the reason was stored, or an empty result if there is no reason.
     public static Optional<FileTime> time(Path state) {
         try {
             return Optional.of(Files.getLastModifiedTime(state.resolve(FILE)));

@@ -22,6 +22,7 @@ public final class Folders {
 
     private Folders() {}
 
+    /// Returns whether a configuration file belongs to an additional folder rather than to the first folder.
     public static boolean isFurther(Path config, Path first) {
         return directory(first).equals(config.getParent());
     }

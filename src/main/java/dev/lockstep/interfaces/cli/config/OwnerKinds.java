@@ -7,6 +7,9 @@ public final class OwnerKinds {
 
     private OwnerKinds() {}
 
+    /// Returns whether the text selects the mode `numbers`.
+    ///
+    /// @throws IllegalArgumentException if the text is neither `names` nor `numbers`
     public static boolean isNumbers(String kind) {
         if (!kind.equals(NAMES) && !kind.equals(NUMBERS)) {
             throw new IllegalArgumentException("owners must be " + NAMES + " or " + NUMBERS + ", not " + kind);

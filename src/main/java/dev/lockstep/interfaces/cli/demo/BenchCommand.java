@@ -153,6 +153,7 @@ public final class BenchCommand implements Callable<Integer> {
         row(what, milliseconds(synced), milliseconds(arrived));
     }
 
+    /// Formats the median and the 99th percentile of the given durations, in milliseconds.
     private static String milliseconds(long[] nanos) {
         Arrays.sort(nanos);
         return String.format(
@@ -207,6 +208,9 @@ public final class BenchCommand implements Callable<Integer> {
         return one.get(0);
     }
 
+    /// Measures copying the files without and with Lockstep, and prints both durations. The first measurement
+    /// makes one plain local copy for each receiving node. The second measurement copies the files into the first
+    /// node's folder, and waits until all other nodes have the files.
     private static void copies(LocalNodes cluster, Path alone, Path sources, List<Path> names, String what)
             throws IOException, InterruptedException {
         long start = System.nanoTime();

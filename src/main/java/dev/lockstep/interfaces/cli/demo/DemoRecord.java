@@ -13,6 +13,7 @@ record DemoRecord(Path data, int nodes, int raftPort, int httpPort) {
     private static final String CLUSTER = "cluster";
     private static final String PID = "demo.pid";
 
+    /// @throws IOException if another demo is running in the `data` directory
     void requireNoneRunning() throws IOException {
         Path file = data.resolve(".lockstep").resolve(PID);
         String pid = Files.isReadable(file) ? Files.readString(file).strip() : "";

@@ -17,6 +17,7 @@ enum Jvm {
 
     private final String name = name().toLowerCase(Locale.ROOT);
 
+    /// Returns the JVM's command line, to which the caller appends Lockstep's arguments.
     List<String> command() {
         Path cache = beside(".aot");
         return command(cache == null ? List.of() : List.of("-XX:AOTCache=" + cache));

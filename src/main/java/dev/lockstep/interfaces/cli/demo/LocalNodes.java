@@ -35,6 +35,10 @@ final class LocalNodes {
     private final List<Process> processes = new CopyOnWriteArrayList<>();
     private volatile boolean isStopping;
 
+    /// @param data      the parent directory of the nodes' folders
+    /// @param peerPorts the port on which each node accepts connections from other nodes
+    /// @param apiPorts  the API port of each node
+    /// @param options   additional command-line options for every node
     LocalNodes(Path data, List<Integer> peerPorts, List<Integer> apiPorts, List<String> options) {
         this.data = data;
         this.peerPorts = List.copyOf(peerPorts);
@@ -42,6 +46,7 @@ final class LocalNodes {
         this.options = List.copyOf(options);
     }
 
+    /// Returns a temporary cluster that uses free ports. Its nodes are not started yet.
     static LocalNodes temporary(Path data, int size) throws IOException {
         List<Integer> ports = new ArrayList<>();
         while (ports.size() < 2 * size) {
@@ -112,6 +117,8 @@ final class LocalNodes {
         return arguments;
     }
 
+    /// Starts all nodes, and waits until they are ready.
+    ///
     /// @return false if a node failed to start (the failure is printed on standard error), or if [#stop()] was
     ///     called
     boolean start() throws IOException, InterruptedException {
@@ -185,6 +192,7 @@ final class LocalNodes {
         return lines.subList(Math.max(0, lines.size() - LOG_LINES_SHOWN), lines.size());
     }
 
+    /// Stops all nodes, and returns whether any node was still running.
     boolean stop() {
         isStopping = true;
         List<Process> alive = processes.stream().filter(Process::isAlive).toList();

@@ -72,7 +72,8 @@ public final class ConflictsCommand extends JsonCommand {
     static final class Settle extends ApiCommand {
         private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-        /// The node batches requests that arrive together into one log entry.
+        /// The number of concurrent requests. The node batches requests that arrive together into one log
+        /// entry.
         private static final int AT_ONCE = 16;
 
         @Parameters(paramLabel = "PATH", arity = "0..1", description = "A file, its conflict copy, or a directory.")
@@ -172,6 +173,7 @@ public final class ConflictsCommand extends JsonCommand {
                     .toList();
         }
 
+        /// Tries once to resolve each conflict, and returns an error message for each failure.
         private List<String> round(List<Conflict> conflicts, ApiClient client)
                 throws IOException, InterruptedException {
             List<Callable<Optional<String>>> calls = new ArrayList<>();

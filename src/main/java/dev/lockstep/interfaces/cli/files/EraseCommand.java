@@ -34,7 +34,8 @@ import tools.jackson.databind.node.ObjectNode;
         description = "Permanently remove the old versions of a file or directory from all members. The command first"
                 + " shows what it would erase. Current files are never changed.")
 public final class EraseCommand extends PathCommand {
-    /// How long to wait for pending changes, because the user may have just deleted the file.
+    /// How long to wait for pending changes to be committed. For example, the user may have deleted the file just
+    /// before running this command.
     private static final Duration SYNC_MAX = Duration.ofSeconds(5);
 
     private static final Duration ANSWER_MAX = Duration.ofHours(1);
@@ -129,6 +130,7 @@ public final class EraseCommand extends PathCommand {
         return ExitCode.NOT_IN_TIME;
     }
 
+    /// Waits until all members have finished erasing, and returns the members that did not finish in time.
     private List<String> awaitMembers(ApiClient client) throws InterruptedException {
         AtomicReference<List<String>> unfinished = new AtomicReference<>(List.of("any member"));
         try (ProgressLine _ =
@@ -142,6 +144,8 @@ public final class EraseCommand extends PathCommand {
         }
     }
 
+    /// Returns the members that are still erasing. The `Optional` is empty if the node does not respond, for
+    /// example during a restart.
     private static Optional<List<String>> erasing(ApiClient client) {
         try {
             return Optional.of(

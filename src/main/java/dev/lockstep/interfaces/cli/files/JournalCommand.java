@@ -27,7 +27,9 @@ public final class JournalCommand extends PathCommand {
             List.of("created", "edited", "moved", "attributes", "conflict", "deleted", "forgotten", "erased");
 
     private static final int PAGE = 1_000;
-    /// How many rows are searched for a deleted directory, because several may have been deleted concurrently.
+    /// The deletions of a directory and of its files are shown as one row. This is the number of preceding rows
+    /// that are searched for the deleted directory. Several rows are searched because several directories may
+    /// have been deleted concurrently.
     private static final int JOINED_MAX = 10;
 
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the folder (default: its root).")
@@ -129,6 +131,8 @@ public final class JournalCommand extends PathCommand {
         rows.add(row);
     }
 
+    /// One row of the output: either a single change, or the deletion of a directory together with everything in
+    /// it.
     private static final class Row {
         private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
 

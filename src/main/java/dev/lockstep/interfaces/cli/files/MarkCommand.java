@@ -75,6 +75,7 @@ public final class MarkCommand extends ApiCommand {
         }
     }
 
+    /// Waits until all changes in the node's folder are committed, and returns a log index that includes them.
     private static String now(ApiClient client) throws IOException {
         ApiClient.Answer answer =
                 client.post("/v1/sync", new RequestBodies.Timed(TIMEOUT.toMillis()), TIMEOUT.plusSeconds(5));

@@ -102,6 +102,8 @@ public final class PublishCommand extends ApiCommand {
         System.out.println(folder.relativize(releases.link()) + " -> " + folder.relativize(release));
     }
 
+    /// Waits until the servers that respond have switched to the release, and lists the servers that were
+    /// skipped.
     private static int follow(ApiClient client, String path) throws IOException {
         SyncReport report = client.sync(ANSWER_MAX).as(SyncReport.class);
         for (String server : report.absent()) {

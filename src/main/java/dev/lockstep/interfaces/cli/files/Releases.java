@@ -92,6 +92,7 @@ record Releases(Path link, InstantSource clock) {
         return last.isBefore(now) ? now : last.plusSeconds(1);
     }
 
+    /// Parses the time in the name of a release. Returns null if the name is not a time.
     private static @Nullable Instant time(Path release) {
         String name = String.valueOf(release.getFileName());
         try {
@@ -110,7 +111,9 @@ record Releases(Path link, InstantSource clock) {
         return path;
     }
 
-    /// Returns the number of files, or throws if a program changed the original while it was being copied.
+    /// Compares the copy with the original directory, and returns the number of files.
+    ///
+    /// @throws IOException if a program changed the original while it was being copied
     private static long compare(Path from, Path copy) throws IOException {
         long[] files = {0};
         Files.walkFileTree(from, new SimpleFileVisitor<>() {
@@ -140,7 +143,8 @@ record Releases(Path link, InstantSource clock) {
         Files.deleteIfExists(next);
         Files.createSymbolicLink(next, link.resolveSibling("").relativize(release));
         if (isDirectory()) {
-            // The old directory must sort before the new release, even if its modification time is later.
+            // Name the old directory so that it sorts before the new release, even if its modification time is
+            // later.
             Instant changed = Files.getLastModifiedTime(link).toInstant();
             Instant published = time(release);
             Instant until = published != null && changed.isAfter(published) ? published : changed;
@@ -149,6 +153,7 @@ record Releases(Path link, InstantSource clock) {
         Files.move(next, link, StandardCopyOption.ATOMIC_MOVE);
     }
 
+    /// Returns the release before the current one.
     Path before() throws IOException {
         Path current = current();
         List<Path> all = all();

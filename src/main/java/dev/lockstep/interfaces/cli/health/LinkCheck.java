@@ -11,7 +11,8 @@ import java.util.Objects;
 final class LinkCheck {
     private LinkCheck() {}
 
-    /// Skips a member that does not respond at all, because `lockstep doctor` reports it separately.
+    /// Reports the result for each link. A member that does not respond at all is skipped, because
+    /// `lockstep doctor` already reports unreachable members separately.
     static void run(List<LinkMeasurement> lines, Findings findings) {
         for (LinkMeasurement line : lines) {
             String name = "the link to " + line.node();

@@ -238,7 +238,8 @@ final class StatusText {
         }
     }
 
-    /// Returns one line for each path with an uncommitted change. Paths with a known reason come first.
+    /// Returns one line for each path with an uncommitted local change. Paths with a known reason for the delay
+    /// come first.
     private static List<String> pending(NodeStatus status) {
         Map<String, String> lines = new LinkedHashMap<>();
         status.waiting().forEach(one -> lines.put(one.path(), one.path() + " " + one.reason()));
@@ -246,7 +247,8 @@ final class StatusText {
         return List.copyOf(lines.values());
     }
 
-    /// Appends nothing if the node's self-check has found no damage.
+    /// Appends the result of the node's background integrity check. Appends nothing if the check has found no
+    /// damage.
     private static void appendCheck(StringBuilder text, String node, SelfCheck.State check) {
         long repaired = check.repaired();
         int left = check.differences().size();

@@ -56,7 +56,8 @@ public record Hook(
         ALL,
         /// Every server runs the command, under a cluster lock.
         ONE_AT_A_TIME,
-        /// The first server that gets the lock runs the command, and the others skip those changes.
+        /// The first server that gets the lock runs the command. The others skip the changes that it has
+        /// handled.
         ONE
     }
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 /// @param mounted maps the absolute path of each replicated directory to its path inside the folder. The map is
 ///     used to suggest a correction if a pattern is an absolute path.
 record HookPaths(Map<Path, String> mounted) {
+    /// Returns one warning for each mistake in the patterns.
     List<String> problems(List<String> patterns) {
         List<String> problems = new ArrayList<>();
         patterns.forEach(pattern -> problem(pattern).ifPresent(problems::add));

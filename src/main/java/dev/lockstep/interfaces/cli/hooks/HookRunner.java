@@ -36,12 +36,15 @@ public final class HookRunner {
     private static final long GATHERING_NANOS_MAX = Duration.ofSeconds(5).toNanos();
     private static final int RETRY_SECONDS_MAX = 300;
     private static final int PLACING_SECONDS_MAX = 20;
+    /// How many times per minute a hook may trigger itself before it is paused.
     private static final int OWN_RUNS_MAX = 10;
 
     private static final Duration PAUSE = Duration.ofMinutes(5);
-    /// Above this number of changes, the command gets no list and has to process all files.
+    /// The maximum number of changes that are passed to one run. If there are more, the command gets no list and
+    /// has to process all files.
     private static final int CHANGES_MAX = 100_000;
-    /// If no change matches the hook, its log index is saved each time it has advanced by this amount.
+    /// A hook saves the log index that it has reached even if no change matches its paths. In that case, the
+    /// index is saved each time it has advanced by this amount.
     private static final long SAVE_EVERY_INDEXES = 1_000;
 
     private final Hook hook;
@@ -73,6 +76,8 @@ public final class HookRunner {
         return state;
     }
 
+    /// Runs the hook after each matching change, until the thread is interrupted.
+    ///
     /// @param since the log index or time to start from if there is no saved state; null to start from the
     ///     present
     /// @param begun called as soon as the starting log index is known. From then on, no change can be missed.
@@ -88,7 +93,8 @@ public final class HookRunner {
                 save(before);
             }
         } else {
-            // The list of changes of a failed run was not saved.
+            // If the last run failed, the next run must process all files, because the list of changes was not
+            // saved.
             isAll = before.failed() != null;
         }
         state = before;
@@ -229,7 +235,8 @@ public final class HookRunner {
         }
     }
 
-    /// Pauses a hook that keeps triggering itself by changing its own watched files.
+    /// Pauses a hook that keeps triggering itself by changing its own watched files. Such a hook would otherwise
+    /// run in an endless loop.
     private void pauseIfOwn(String node) throws IOException, InterruptedException {
         HookState.Ran last = state.ran();
         boolean isOwn = last != null

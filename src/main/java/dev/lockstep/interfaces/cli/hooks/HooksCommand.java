@@ -118,7 +118,8 @@ public final class HooksCommand implements Callable<Integer> {
         Map<ApiClient.Connection, List<Assigned>> byNode = new LinkedHashMap<>();
         if (!api.isFirstRemoved()) {
             nodes.put(api.configuration(), api.connection());
-            // Even without hooks, the default node gets a report, which clears old failures from its status.
+            // Include the default node even if it has no hooks. The node then receives an empty list of
+            // failing hooks, which clears any old failures from its status.
             byNode.put(nodes.get(api.configuration()), new ArrayList<>());
         }
         for (Hook hook : hooks) {

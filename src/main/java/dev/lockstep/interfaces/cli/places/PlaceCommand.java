@@ -117,7 +117,9 @@ public final class PlaceCommand extends ApiCommand {
         return ExitCode.OK;
     }
 
-    /// The list goes to standard error, so that scripts see only the directories of this server.
+    /// Prints the directories that were added with `lockstep place` on other servers but not on this server. The
+    /// list goes to standard error, so that scripts that read standard output see only this server's directories.
+    /// An unreachable node is not an error.
     private void tellOffers() throws InterruptedException {
         for (ApiOptions folder : api.ofAllFolders()) {
             try {
@@ -239,7 +241,8 @@ public final class PlaceCommand extends ApiCommand {
         return Files.exists(one) && Files.exists(other) && Files.isSameFile(one, other);
     }
 
-    /// A loop is needed, because older Lockstep versions could stack several mounts on one mount point.
+    /// Unmounts everything at the mount point. A loop is needed, because older Lockstep versions could stack
+    /// several mounts on one mount point.
     private static void uncover(Places.Mount mount, Path hidden) throws IOException, InterruptedException {
         while (isCovered(mount, hidden)) {
             InstalledService.run("umount", "--lazy", mount.point().toString());
@@ -266,7 +269,8 @@ public final class PlaceCommand extends ApiCommand {
         }
     }
 
-    /// A deleted directory remains mounted, but cannot be bind-mounted again.
+    /// Returns whether the mounted directory was deleted. A deleted directory remains mounted, but cannot be
+    /// bind-mounted again.
     private static boolean isDeleted(Path point) throws IOException {
         return Files.getAttribute(point, "unix:nlink").equals(0);
     }
@@ -289,7 +293,8 @@ public final class PlaceCommand extends ApiCommand {
         }
         Files.createDirectories(merge.ours());
         if (!hasTheirs) {
-            // With the attributes, other servers get the right mode and owner immediately.
+            // Copy the directory with its attributes, so that other servers get the right mode and owner
+            // immediately.
             Files.copy(merge.ours(), merge.theirs(), StandardCopyOption.COPY_ATTRIBUTES);
             merge.takeAttributes(merge.ours(), merge.theirs());
         } else if (!hasOurs || (!isOurs && isEmpty(merge.theirs()))) {

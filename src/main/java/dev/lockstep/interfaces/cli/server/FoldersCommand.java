@@ -41,7 +41,8 @@ public final class FoldersCommand implements Callable<Integer> {
     private static final String CONFIG =
             "The main configuration file, which belongs to the first folder that was set up on this server.";
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
-    /// This timeout is long because a node flushes all written data to disk before it stops.
+    /// The timeout for stopping or starting a node. The timeout is long because a node flushes all written data
+    /// to disk before it stops.
     private static final Duration WAIT_MAX = Duration.ofSeconds(90);
 
     /// How long to wait for a running `lockstep node` process to notice that a folder was switched on. If nothing
@@ -110,6 +111,9 @@ public final class FoldersCommand implements Callable<Integer> {
             });
         }
 
+        /// Runs the subcommand and returns its exit status.
+        ///
+        /// @param file the folder's configuration file
         abstract int give(Path file) throws IOException, InterruptedException;
 
         int unknown() {
@@ -130,7 +134,8 @@ public final class FoldersCommand implements Callable<Integer> {
             }
         }
 
-        /// @return null if the node does not respond or its configuration is invalid
+        /// @return a client for the folder's node; null if the node does not respond or its configuration is
+        ///     invalid
         static @Nullable ApiClient node(Path file) {
             try {
                 return Candidate.configured(file).connect();
@@ -210,7 +215,8 @@ public final class FoldersCommand implements Callable<Integer> {
                 return done("is already running");
             }
             NodeConfig config = configured(file);
-            // A response from the old node could otherwise be mistaken for a successful start.
+            // Wait until the old node has stopped. Otherwise, a response from the old node could be mistaken for
+            // a successful start.
             if (wanted.isOff()) {
                 var _ = stop(file);
             }
@@ -281,7 +287,8 @@ public final class FoldersCommand implements Callable<Integer> {
                     + ", and its configuration is saved in " + kept);
         }
 
-        /// Deleting the removed folder would also delete the files of a directory that is mounted into it.
+        /// Refuses to remove a folder that still contains a directory added with `lockstep place`. Deleting the
+        /// folder afterwards would also delete the files in that directory.
         private void requireNoPlace() throws IOException {
             for (Places.Mount place : Places.ofMachine().all()) {
                 if (Folders.real(place.folder()).equals(Folders.real(folder))) {

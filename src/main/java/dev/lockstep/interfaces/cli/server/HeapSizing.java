@@ -124,6 +124,7 @@ final class HeapSizing {
         return old.getCollectionUsage().getUsed();
     }
 
+    /// Returns the CPU time that the process has used since the last call.
     private Duration takeCpuTime() {
         Duration before = usedCpu;
         usedCpu = ProcessHandle.current().info().totalCpuDuration().orElse(before);

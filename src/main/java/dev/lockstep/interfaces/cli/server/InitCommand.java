@@ -66,8 +66,8 @@ public final class InitCommand implements Callable<Integer> {
         }
     }
 
-    /// If the node cannot start, the whole setup is rolled back, so that `init` can be repeated with other
-    /// settings.
+    /// Starts the node. If the node cannot start, the whole setup is rolled back, so that `init` can be repeated
+    /// with other settings.
     private void start(NodeConfig config, Joining founding) throws StartRefused, IOException, InterruptedException {
         try {
             NodeRun.asInstalled(options, config, node -> hasRun = true);

@@ -198,6 +198,9 @@ public final class JoinCommand implements Callable<Integer> {
 
     private record Admitted(StoreId store, NodeConfig config) {}
 
+    /// Shows the user what joining will do, and joins the cluster if the user confirms.
+    ///
+    /// @return the unique id and the configuration of the new member, or empty if the user did not confirm
     private Optional<Admitted> join(NodeConfig config, Address asked, Invitation invitation)
             throws StartRefused, IOException, InterruptedException {
         try (Joining joining = new Joining(config.home(), config.address(), config.bound())) {
@@ -235,7 +238,8 @@ public final class JoinCommand implements Callable<Integer> {
         }
     }
 
-    /// Standard input is safer than the argument, because other users can see the arguments of a process.
+    /// Parses the token from the argument or from standard input. Standard input is safer, because other users
+    /// can see the arguments of a process.
     private Invitation invitation() throws IOException, InvalidConfiguration {
         try {
             String given = token;
@@ -319,6 +323,8 @@ public final class JoinCommand implements Callable<Integer> {
         return isAgreed || Consent.ask("Join?");
     }
 
+    /// Prints the progress until this node has become a voter. A reader never votes, so for a reader the method
+    /// returns once the node has caught up.
     private void tellProgress(ApiClient node, StoreId self) throws IOException, InterruptedException {
         String before = "";
         while (!hasJoined(node, self)) {

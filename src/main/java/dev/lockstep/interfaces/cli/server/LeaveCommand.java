@@ -96,6 +96,7 @@ public final class LeaveCommand extends ApiCommand {
         }
     }
 
+    /// Waits until the node has exited because it was removed from the cluster. Returns false on timeout.
     private static boolean awaitEnd(NodeConfig config) throws InterruptedException {
         return Polling.every(ASK_AGAIN).atMost(PATIENCE).until(() -> ExitReason.isOfRemoval(config.state()));
     }

@@ -52,6 +52,8 @@ public record NodeRun(
         void accompany(ApiClient node) throws IOException, InterruptedException;
     }
 
+    /// Starts a configured node. If this machine's systemd service uses the same configuration, the service runs
+    /// the node. Otherwise, the node runs in this process.
     static void asInstalled(NodeOptions options, NodeConfig config, Companion companion)
             throws StartRefused, IOException, InvalidConfiguration, InterruptedException {
         ExpectedMounts.beside(options.file()).remember(config.home());
@@ -116,6 +118,7 @@ public record NodeRun(
         }
     }
 
+    /// Returns whether the JVM is shutting down.
     private static boolean isEnding() {
         return !forget(Thread.ofPlatform().unstarted(() -> {}));
     }
@@ -159,6 +162,7 @@ public record NodeRun(
         }
     }
 
+    /// Removes a shutdown hook. Returns false if the JVM is already shutting down.
     private static boolean forget(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);

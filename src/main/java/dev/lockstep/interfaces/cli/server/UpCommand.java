@@ -162,7 +162,8 @@ public final class UpCommand implements Callable<Integer> {
             var _ = invited.join(TERMS, false);
             return true;
         } catch (IOException refused) {
-            // The pause is long, because each attempt to join adds an invitation to the replicated log.
+            // Pause ten times longer than usual before retrying, because each attempt to join adds an
+            // invitation to the replicated log.
             pause("not admitted yet: " + refused.getMessage(), RETRY.multipliedBy(10));
             return false;
         }

@@ -29,6 +29,9 @@ public final class ExitCode {
 
     private ExitCode() {}
 
+    /// Returns the exit status for a node that failed.
+    ///
+    /// @param cause the reason why the node did not start or cannot continue
     public static int of(Throwable cause) {
         boolean isLasting = cause instanceof StartRefused refused ? !refused.isForNow() : cause instanceof LostStore;
         return isLasting ? NEEDS_OPERATOR : FAILED;

@@ -15,6 +15,7 @@ public final class LogFormat {
 
     private LogFormat() {}
 
+    /// @throws IllegalArgumentException if the format does not exist
     public static String parse(String text) {
         String format = text.strip().toLowerCase(Locale.ROOT);
         if (!format.equals(TEXT) && !format.equals(JSON)) {

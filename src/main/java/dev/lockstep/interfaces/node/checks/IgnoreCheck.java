@@ -75,6 +75,7 @@ public final class IgnoreCheck {
             orderedProblems = List.copyOf(Objects.requireNonNullElse(orderedProblems, List.of()));
         }
 
+        /// Returns the problems of all three rule files, each prefixed with the name of its file.
         public List<String> allProblems() {
             return Stream.of(
                             problems.stream().map(problem -> IgnoreRules.FILE + ": " + problem),

@@ -340,6 +340,7 @@ public record NodeConfig(
         }
     }
 
+    /// Returns the path itself if it exists, and otherwise its closest existing ancestor.
     private static Path existing(Path path) {
         Path existing = path;
         while (existing.getParent() != null && !Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {

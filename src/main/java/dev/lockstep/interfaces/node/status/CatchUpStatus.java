@@ -2,7 +2,8 @@ package dev.lockstep.interfaces.node.status;
 
 import org.jspecify.annotations.Nullable;
 
-/// The progress of a node that is catching up.
+/// The progress of a node that is catching up. `filesTotal` and `bytesTotal` grow while the node is still reading
+/// the log.
 ///
 /// @param files the number of files, directories and symlinks in the folder, at most `filesTotal`
 /// @param bytes the size of the files in the folder plus the received parts of other files, at most `bytesTotal`

@@ -80,7 +80,8 @@ public record PathReport(
             return Bytes.utf8(String.join("\n", state.name(), Long.toString(logIndex), advice, cause));
         }
 
-        /// If a peer with a newer Lockstep version sends an unrecognized state, the state becomes `UNKNOWN`.
+        /// Decodes an answer. If a peer with a newer Lockstep version sends an unrecognized state, the state
+        /// becomes `UNKNOWN`.
         private static Own decode(Bytes answer) {
             List<String> lines = List.of(answer.toUtf8().split("\n", 4));
             State state = Stream.of(State.values())

@@ -72,6 +72,7 @@ record BindMounts(Path scratch) {
         return all;
     }
 
+    /// Returns the topmost mount at the target.
     Optional<Bound> at(Path target) throws IOException {
         return all().reversed().stream()
                 .filter(one -> one.target().equals(target))

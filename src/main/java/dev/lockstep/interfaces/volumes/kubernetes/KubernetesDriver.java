@@ -55,6 +55,8 @@ public final class KubernetesDriver implements AutoCloseable {
     /// The line that was last written to the readiness file. Only the readiness loop accesses this field.
     private String readiness = "";
 
+    /// The machine and the directories that the driver uses.
+    ///
     /// @param node the name of this machine in Kubernetes
     /// @param kubelet the kubelet's root directory
     /// @param folder the replicated folder

@@ -16,6 +16,7 @@ record KubernetesMachine(JsonNode object) implements KubernetesObject {
         return api.find("/api/v1/nodes/" + name).map(KubernetesMachine::new);
     }
 
+    /// Returns whether the machine is cordoned or marked for deletion.
     boolean isLeaving() {
         return object.at("/spec/unschedulable").asBoolean(false)
                 || isDeleted()

@@ -86,6 +86,7 @@ public final class AgreedPaths {
         return directory(entry.parent()).map(directory -> directory.child(entry.name()));
     }
 
+    /// Returns the path of a directory, built on the cached path of its nearest known ancestor.
     private Optional<RelativePath> directory(EntryId id) {
         RelativePath known = id.equals(EntryId.ROOT) ? RelativePath.ROOT : directories.get(id);
         return known != null ? Optional.of(known) : catalog.read(view -> lookUp(view, id));

@@ -98,6 +98,7 @@ public final class Backlog {
 
     // --- additions ---
 
+    /// Adds the entries that a commit has changed.
     public void committed(Applied commit, boolean isOwn) {
         incoming.committed(commit, isComplete(), clock.getAsLong());
         if (!isOwn) {
@@ -189,6 +190,7 @@ public final class Backlog {
         }
     }
 
+    /// Has the whole folder index compared with the catalog.
     public void requestComparison() {
         if (!isComparisonDue) {
             isComparisonDue = true;
@@ -214,6 +216,7 @@ public final class Backlog {
         comparisons++;
     }
 
+    /// Adds a batch of differences between the folder index and the catalog to the backlog.
     public void found(Differences.Page page) {
         page.entries().stream()
                 .filter(one -> !incoming.window().contains(one.id()))
@@ -246,6 +249,7 @@ public final class Backlog {
 
     // --- the window ---
 
+    /// Makes the next plan include an entry, if it is deferred.
     public void load(EntryId id) {
         queue.release(id);
         isPlanDue |= incoming.load(id);
@@ -275,7 +279,9 @@ public final class Backlog {
         isPlanDue |= !entries.isEmpty();
     }
 
-    /// Loads all deferred entries if they fit into the window, and returns whether none is left.
+    /// Loads the on-disk part of the backlog into memory, if the whole backlog has at most [#windowMax] entries.
+    ///
+    /// @return whether the whole backlog is in memory
     public boolean loadIfAllFit() {
         if (!incoming.deferred().isEmpty() && isComplete() && incoming.size() <= windowMax) {
             load(windowMax, true);
@@ -337,7 +343,8 @@ public final class Backlog {
                 dirty, held, due, incoming.window(), incoming.deferred().isAnyAwaited(), isPartial);
     }
 
-    /// Postpones the missing files while a scan is in progress, or if there are too many for one plan.
+    /// Postpones the reconciliation of missing files. This happens while a scan is in progress, or if there are
+    /// too many files for one reconciliation plan.
     public void postponeMissing() {
         boolean isFull = outgoing.toCompare().size() > 2 * windowMax + observation.items();
         boolean isLong = observation.pressure() != Disk.Pressure.NONE;

@@ -14,6 +14,8 @@ public interface ControlLoop extends Executor, AutoCloseable {
 
     @FunctionalInterface
     interface Factory {
+        /// Creates a control loop.
+        ///
         /// @param work runs between the tasks, and returns the maximum number of nanoseconds until it has to
         ///     run again
         /// @param failed receives an unexpected exception, which stops the loop

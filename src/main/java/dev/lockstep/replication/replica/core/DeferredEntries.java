@@ -59,6 +59,7 @@ public final class DeferredEntries {
     /// by the node that proposed the files.
     private final Map<Optional<NodeId>, DirectoriesAbove<RelativePath>> predecessors = new HashMap<>();
 
+    /// The deferred entries that are in ordered directories.
     private final SpillingSet<InDirectory> ordered;
     /// The position after which the next entries are loaded from disk; null once the last entry has been loaded.
     private @Nullable Position cursor;
@@ -71,6 +72,8 @@ public final class DeferredEntries {
 
     private long awaited;
 
+    /// The sort key of a deferred entry.
+    ///
     /// @param revision the log position of the entry's last change, see [CommitPositions]
     public record Position(Revision revision, EntryId id) implements Comparable<Position> {
         static final Position START = new Position(Revision.NONE, EntryId.ROOT);
@@ -104,6 +107,7 @@ public final class DeferredEntries {
 
         private static final List<Followers> ALL = List.of(values());
 
+        /// @param entry the catalog entry, or null if it was deleted
         public static Followers of(@Nullable Entry entry, @Nullable IndexRecord record) {
             return Arrivals.isLacking(entry, record)
                     ? DELETIONS_AND_SYMLINKS
@@ -133,6 +137,7 @@ public final class DeferredEntries {
             return position.id();
         }
 
+        /// Returns the log index of the entry's first commit that is not in the folder; 0 if it is unknown.
         long logIndex() {
             return since.map(RemoteChange.Since::logIndex).orElse(0L);
         }
@@ -271,6 +276,7 @@ public final class DeferredEntries {
         return cursor == null;
     }
 
+    /// Returns whether the cursor has yet to reach `position`.
     public boolean isAhead(Position position) {
         return cursor != null && position.compareTo(cursor) > 0;
     }

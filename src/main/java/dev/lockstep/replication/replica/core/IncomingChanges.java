@@ -194,6 +194,7 @@ public final class IncomingChanges {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /// Returns the number of entries that are suspended because they belong to a deleted tree.
     public int inDeletedTrees() {
         return deleted;
     }
@@ -210,6 +211,7 @@ public final class IncomingChanges {
         return positions;
     }
 
+    /// Returns the number of entries, both in memory and on disk.
     public long size() {
         return window.size() + deferred.size();
     }
@@ -230,6 +232,7 @@ public final class IncomingChanges {
         return id.equals(EntryId.ROOT) ? Long.MAX_VALUE : first == null ? 0 : first.logIndex() - 1;
     }
 
+    /// Returns the lowest [#indexBefore] in the window.
     long lowestIndexBefore() {
         long lowest = Long.MAX_VALUE;
         for (Pending entry : window.tailMap(EntryId.ROOT, false).values()) {

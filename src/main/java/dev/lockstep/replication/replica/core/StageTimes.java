@@ -46,6 +46,7 @@ public final class StageTimes {
     private final Deque<Recent> recent = new ArrayDeque<>();
     private int recentBytes;
 
+    /// For each file with a pending proposal, the time at which its change was proposed.
     private final Map<Inode, Long> proposedNanos = new HashMap<>();
 
     /// @param path supplies the file's path, or null if the file was deleted. The path is looked up only when
@@ -56,6 +57,8 @@ public final class StageTimes {
     /// A stage that a recent edit has completed.
     public record Passed(String stage, long agoNanos, long tookNanos) {}
 
+    /// The histogram of one stage.
+    ///
     /// @param upToSeconds the upper bound of each bucket. The last bound is infinity
     /// @param counts the number of edits in each bucket
     public record Times(String stage, List<Double> upToSeconds, List<Long> counts, double sumSeconds) {}
@@ -77,6 +80,8 @@ public final class StageTimes {
         return Arrays.asList(read.times(), queued.times(), agreed.times(), placed.times());
     }
 
+    /// Records that a file's change has stopped waiting and is being proposed. This ends the stage `queued`, and
+    /// starts the timer for the next stage.
     public void proposed(Inode file, RelativePath path, long queuedNanos) {
         queued.ended(path, queuedNanos);
         proposedNanos.put(file, clock.getAsLong());
@@ -105,6 +110,9 @@ public final class StageTimes {
             this.name = name;
         }
 
+        /// Records that an edit has completed this stage.
+        ///
+        /// @param path supplies the current path of the edited file
         public void ended(Supplier<@Nullable RelativePath> path, long begunNanos) {
             ended(path, LOOKUP_BYTES, begunNanos);
         }

@@ -193,6 +193,7 @@ public final class StepRetries {
         failures.remove(key);
     }
 
+    /// Returns the nanoseconds until the next retry is due; [Long#MAX_VALUE] if no retry is scheduled.
     public long restNanos() {
         long nowNanos = clock.getAsLong();
         long rest = Long.MAX_VALUE;

@@ -62,6 +62,7 @@ public final class Fetches {
     private long arrivedBytes;
     private long handledIndex;
 
+    /// @param keys the [StepRetries] keys of the reconciliation steps that are waiting for this download
     private record Wanted(RelativePath path, Set<RetryKey> keys) {}
 
     public Fetches(ContentStore contents, PeerContents peers, StepRetries retries, Background background) {
@@ -81,6 +82,8 @@ public final class Fetches {
         return wanted != null;
     }
 
+    /// Returns whether further downloads of small files are paused until the files that have arrived are written
+    /// to the folder.
     boolean isWaitingForPlan() {
         return arrivedBytes > 0 && !small.isEmpty();
     }

@@ -47,6 +47,8 @@ public record LocalEdits(Catalog catalog, FolderIndex index, Observation observa
         return entry != null && entry.revision().equals(record.revision());
     }
 
+    /// Looks up the file's path in both the folder index and the catalog, and returns the ids of the entries
+    /// found.
     private Stream<EntryId> entries(Problem file) {
         return Stream.concat(
                 Optional.ofNullable(index.at(file.path())).map(IndexRecord::id).stream(),

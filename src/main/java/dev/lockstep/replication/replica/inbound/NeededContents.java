@@ -44,6 +44,7 @@ public record NeededContents(FolderTrees trees, ContentStore contents, StepRetri
         return Optional.of(retries.obstacle(RetryKey.of(entry.id())));
     }
 
+    /// Returns whether the content of a file is not in memory.
     boolean isLacking(Entry entry) {
         return entry.content() instanceof Content.File file && contents.inline().get(file.digest()) == null;
     }
@@ -144,6 +145,8 @@ public record NeededContents(FolderTrees trees, ContentStore contents, StepRetri
         }
     }
 
+    /// Returns the catalog entry that a reconciliation step creates or replaces in the folder, or null for any
+    /// other kind of step.
     static @Nullable Entry placedEntry(Step step) {
         return switch (step) {
             case Step.Create(Entry placed, var _) -> placed;

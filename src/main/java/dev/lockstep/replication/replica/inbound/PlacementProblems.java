@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 /// Explains why a committed entry has not been written to the folder yet, and whether the delay is likely to end
 /// by itself. This class changes no state. Only the control loop uses it.
 public record PlacementProblems(FolderTrees trees, StepRetries retries, PlacingOrder order, LocalEdits edits) {
+    /// Returns whether the entry is waiting for a program to close its file.
+    ///
+    /// @param refusal the result of [#refusal] for the entry
     public boolean isOpen(EntryId id, Optional<Problem> refusal) {
         return retries.isExplained(RetryKey.of(id), ErrorCode.FILE_OPEN)
                 || refusal.filter(problem -> problem.code() == ErrorCode.FILE_OPEN)
@@ -48,6 +51,8 @@ public record PlacementProblems(FolderTrees trees, StepRetries retries, PlacingO
         return lowest;
     }
 
+    /// Returns some of the reasons why entries that were committed up to `logIndex` cannot be written to the
+    /// folder, sorted by path.
     public List<Problem> refusals(long logIndex, Set<EntryId> waiting) {
         return !isAnyRefused()
                 ? List.of()
@@ -84,6 +89,8 @@ public record PlacementProblems(FolderTrees trees, StepRetries retries, PlacingO
                 });
     }
 
+    /// If the entry is waiting for another entry that cannot be written, returns a problem that names the other
+    /// entry and its error.
     private Optional<Problem> behindRefusal(EntryId id) {
         return order.blocker(id)
                 .flatMap(this::ownRefusal)
@@ -109,6 +116,8 @@ public record PlacementProblems(FolderTrees trees, StepRetries retries, PlacingO
         return retries.isAnyExplained() || trees.incoming().deferred().isAnyRefused();
     }
 
+    /// Returns the entries that cannot be written to the folder, followed by the entries that are blocked behind
+    /// them.
     public List<Problem> unplaceable(int limit) {
         List<Problem> own = retries.problems(limit);
         Stream<Problem> behind = isAnyRefused()

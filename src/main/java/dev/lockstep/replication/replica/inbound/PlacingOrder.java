@@ -130,6 +130,7 @@ public final class PlacingOrder {
 
     // --- one pass ---
 
+    /// Begins to evaluate the ordering rules for the steps of a reconciliation plan.
     Pass pass(Reconciler.Plan plan) {
         return new Pass(plan);
     }

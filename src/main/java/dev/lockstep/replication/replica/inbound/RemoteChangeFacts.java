@@ -81,6 +81,8 @@ final class RemoteChangeFacts {
         return deferredHeads;
     }
 
+    /// Describes the pending change of an entry.
+    ///
     /// @return empty if the folder already has the entry's changes, or if the changes are not subject to ordering
     Optional<PendingChange<Lacking>> describe(Lacking lacking) {
         Entry entry = lacking.entry();
@@ -182,6 +184,8 @@ final class RemoteChangeFacts {
                 : ChangeKind.DELETION;
     }
 
+    /// Returns whether a new catalog entry has taken over the name of the deleted file, or the name of a deleted
+    /// directory above the file.
     private boolean isWanted(IndexRecord gone) {
         Inode inode = gone.diskName().directory();
         Boolean isAbove = wanted.get(inode);

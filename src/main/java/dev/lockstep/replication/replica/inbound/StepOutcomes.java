@@ -76,6 +76,9 @@ public final class StepOutcomes {
         scans.made(directory);
     }
 
+    /// Updates the backlog after a reconciliation step has succeeded, or schedules a retry after the step has
+    /// failed.
+    ///
     /// @return whether the step has changed the folder in a way that may enable other steps
     boolean ended(Step step, StepResult result) {
         RetryKey key = RetryKey.of(step);
@@ -184,6 +187,8 @@ public final class StepOutcomes {
         }
     }
 
+    /// Returns whether the step has written, moved or removed one of the folder's rule files, such as
+    /// `.lockstepignore`.
     private static boolean touchesRules(Step step) {
         Stream<DiskName> names = switch (step) {
             case Step.Create one -> Stream.of(one.to());

@@ -93,6 +93,8 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         this.shortcuts = shortcuts;
     }
 
+    /// Requests a reconciliation plan if a step that failed or was held back is due for a retry, or if
+    /// downloaded or queued files are waiting to be written to the folder.
     @Override
     public void step(long nowNanos) {
         restNanos = Math.min(retries.restNanos(), order.restNanos());
@@ -273,6 +275,8 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
                     && needed.isLacking(create.entry());
         }
 
+        /// Tries to run a reconciliation step.
+        ///
         /// @return the reason why the entry is still pending. Empty if the entry is complete, or if no other
         ///     change has to wait for the entry
         private Optional<HoldReason> attempt(Step step, PendingChange<RemoteChange.Lacking> change) {
@@ -494,6 +498,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         return agreed.of(entry).flatMap(agreed::orderedAbove).isPresent();
     }
 
+    /// Returns whether the entry is waiting for a program to close its file.
     @Override
     public boolean isOpen(EntryId id) {
         return retries.isExplained(RetryKey.of(id), ErrorCode.FILE_OPEN);

@@ -38,6 +38,8 @@ final class EarlierProposals {
         return undecided.size();
     }
 
+    /// Returns the highest session number of this node that appears in the catalog or in a pending proposal from
+    /// a previous run.
     long usedSession() {
         return undecided.keySet().stream()
                 .mapToLong(OperationId::incarnation)

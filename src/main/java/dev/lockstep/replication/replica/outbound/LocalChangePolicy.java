@@ -131,6 +131,8 @@ public final class LocalChangePolicy implements TurnTaker {
         return entry != null && lost.contains(entry.content()) ? entry : null;
     }
 
+    /// For a new local file, returns the catalog entry with the same path, provided that the entry is not in the
+    /// folder yet. Returns null if there is no such entry, or if the file or the entry is a directory.
     private @Nullable Entry namesake(Step.ProposedChange proposed) {
         if (!(proposed.change().first() instanceof Change.Put put)
                 || put.entry().isPresent()
@@ -165,6 +167,8 @@ public final class LocalChangePolicy implements TurnTaker {
                 .execute(() -> group.forEach(proposed -> then.decided(proposed, Optional.of(outcome(proposed)))));
     }
 
+    /// Returns the version of a file or symlink that a change has written. Returns empty for any other kind of
+    /// change.
     private Optional<UndoneFiles.Written> version(Step.ProposedChange proposed) {
         if (!(proposed.change().first() instanceof Change.Put put)
                 || put.content().isDirectory()) {

@@ -187,6 +187,7 @@ public final class OpenProposals implements TurnTaker {
                 || (undecided.size() > 0 && contents.small().isFilling());
     }
 
+    /// Sends queued changes as far as the cluster has room for them.
     public void send() {
         while (!queued.isEmpty()
                 && proposer.hasRoom()
@@ -237,6 +238,8 @@ public final class OpenProposals implements TurnTaker {
 
     // --- outcomes ---
 
+    /// Resumes the work that the previous run left unfinished: pending proposals, and deletions of redundant
+    /// conflict copies.
     public void resume(List<ProposalRecord> before) {
         earlier.resume(before);
         conflicts.resume();

@@ -61,6 +61,7 @@ final class OutdatedFiles {
     private final SpillingSet<EntryId> discarded;
     private long readIndex;
 
+    /// @param after the last name that was read from the directory; null if none was read yet
     private record ListedUpTo(EntryId directory, @Nullable Name after) {}
 
     /// @param disks the older disks by device number; must not be empty

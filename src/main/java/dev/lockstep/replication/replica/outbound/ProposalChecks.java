@@ -94,6 +94,8 @@ public final class ProposalChecks {
         return obstacles;
     }
 
+    /// Returns whether a change in the group affects a path on an unmounted disk, or reuses the name of a file
+    /// whose deletion is halted.
     private boolean isOnHaltedName(List<Step.ProposedChange> group) {
         return group.stream()
                 .flatMap(proposed -> proposed.agreed().stream())

@@ -338,6 +338,7 @@ public final class ProposalGate implements TurnTaker {
         return Optional.of(record != null && isLate ? waiting.with(PendingChange.Pace.SLOW) : waiting);
     }
 
+    /// Remembers the changes that are held back, and schedules their next check.
     private void followUp(ProposalRound round, Selection selected, boolean isFinal, long begunNanos) {
         Map<Inode, Held> verdicts = new HashMap<>();
         Set<Inode> withoutStep = new HashSet<>();

@@ -124,6 +124,7 @@ public final class AfterPowerLoss {
     private record Diagnosis(
             @Nullable IndexRecord base, Optional<HistoryRecord> revision, Fate fate, boolean isNamedByProgram) {}
 
+    /// What happens to the content of a file that the power loss may have damaged.
     private enum Fate {
         /// A program wrote the content. The file stays in the folder and is proposed as an edit.
         EDIT,
@@ -236,6 +237,7 @@ public final class AfterPowerLoss {
                 && !isMerged(file);
     }
 
+    /// Returns whether the file's content was committed at its path after the last checkpoint, by any node.
     private boolean isMerged(Doubtful file) {
         return catalog.read(view -> view.history(file.path(), REVISIONS_MAX)).stream()
                 .anyMatch(one -> one.revision().logIndex() > loss.syncedIndex() && isContentOf(one, file.item()));
@@ -437,11 +439,14 @@ public final class AfterPowerLoss {
                         state -> state.attributes().mtimeNanos() == item.stamp().mtimeNanos());
     }
 
+    /// Returns whether the file's catalog entry is deleted, or was changed after the last checkpoint.
     private boolean isChangedSince(IndexRecord record) {
         Entry entry = catalog.entry(record.id());
         return entry == null || entry.changed().logIndex() > loss.syncedIndex();
     }
 
+    /// Returns whether [WaitingChanges] shows that the file or a directory above it was already missing before
+    /// the power loss.
     private boolean isDeleted(IndexRecord record) {
         for (IndexRecord at = record;
                 at != null && observation.isLost(at.inode());

@@ -108,6 +108,8 @@ public final class FolderAge {
         }
     }
 
+    /// Reads the extended attribute with a disk's generation number. Returns empty if the attribute is missing,
+    /// is invalid, or belongs to another cluster.
     private Optional<Note> read(RelativePath top) throws FolderException {
         Bytes text = root.ageNote(top);
         Matcher found = FORM.matcher(text == null ? "" : text.toUtf8());

@@ -37,7 +37,9 @@ public record DirectoryLister(
         IgnoredPaths rules,
         StampProof proof,
         UnprotectedDatabases databases) {
-    /// @param unnameable an example of a name in the directory that cannot be replicated
+    /// The names in a directory that have to be compared with the index.
+    ///
+    /// @param unnameable one example of a name in the directory that cannot be replicated; empty if there is none
     public record ListedNames(PendingNames names, Optional<Bytes> unnameable) {}
 
     /// Signals that a directory is too large to be listed in the control loop.

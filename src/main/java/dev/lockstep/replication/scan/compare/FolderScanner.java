@@ -86,6 +86,7 @@ public final class FolderScanner {
     private final Map<RelativePath, Inode> directories = new HashMap<>();
     private boolean isAnsweringRequests;
 
+    /// @param contents receives the bytes of small changed files
     public FolderScanner(ObservedFolder folder, SmallContents contents, StampProof proof, LiveDatabases databases) {
         this.databases = databases;
         this.root = folder.root();
@@ -102,6 +103,7 @@ public final class FolderScanner {
         this.probe = new PathProbe(folder, this);
     }
 
+    /// The reason why a path is compared.
     public enum Cause {
         EVENT,
         /// A file was renamed to the path. If the file matches its index record, the rename was made by this
@@ -227,6 +229,7 @@ public final class FolderScanner {
         }
     }
 
+    /// Returns the [DiskName] (parent inode and name) of the path, or null if the parent directory is missing.
     private @Nullable DiskName diskName(RelativePath path) throws IOException {
         Inode directory = directory(path.parent());
         return directory == null ? null : new DiskName(directory, path.name());
@@ -405,6 +408,7 @@ public final class FolderScanner {
         return new ScanResult.Compared();
     }
 
+    /// Adds the access control lists and the extended attributes to stat data that lacks them.
     private Stamp withLists(RelativePath path, Stamp stamp) throws IOException {
         boolean isIncomplete = stamp.lists() == null || owners.xattrs().isIncomplete(stamp);
         Stamp now = isIncomplete ? owners.xattrs().stat(root, path) : null;
@@ -490,6 +494,7 @@ public final class FolderScanner {
         return known != null && known.isRead() && !known.content().equals(record.content());
     }
 
+    /// Records the scan result for a file whose content is known to match its index record.
     private void seeUnchanged(RelativePath path, IndexRecord record, DiskName diskName, Stamp stamp, Cause cause)
             throws IOException {
         Inode inode = record.inode();
@@ -520,6 +525,8 @@ public final class FolderScanner {
         return earlier;
     }
 
+    /// Returns the index record of the file. If the file has no record, returns the record of the file that
+    /// previously had the same name.
     private @Nullable IndexRecord base(Inode inode, DiskName diskName) {
         IndexRecord record = index.record(inode);
         return record != null ? record : index.at(diskName);
@@ -593,6 +600,7 @@ public final class FolderScanner {
                 inode, diskName, UNREAD, attributes(inode, diskName, stamp), stamp, false, false, false, Set.of());
     }
 
+    /// Records the scan result for a directory or symlink.
     private void see(Inode inode, DiskName diskName, Content content, Stamp stamp) {
         see(new Item(inode, diskName, content, attributes(inode, diskName, stamp), stamp, true, true, false, Set.of()));
     }
@@ -640,6 +648,7 @@ public final class FolderScanner {
         }
     }
 
+    /// Discards the scan result and the cached bytes of a file, if [Observation#unsee] allows it.
     public boolean unsee(RelativePath path, Item item) {
         boolean isDiscarded = observation.unsee(item);
         if (isDiscarded) {
@@ -653,6 +662,8 @@ public final class FolderScanner {
         readFiles.put(path, read);
     }
 
+    /// Returns true if the path has neither an unproposed change nor a pending proposal, according to the scans
+    /// so far.
     public boolean isAsRecorded(RelativePath path) {
         try {
             DiskName diskName = diskName(path);
@@ -672,6 +683,7 @@ public final class FolderScanner {
         return directory == null ? null : observation.at(new DiskName(directory, path.name()));
     }
 
+    /// Returns the directory that was found at the path since [#begin], or null if none was found.
     public @Nullable Inode directoryAt(RelativePath path) {
         return path.isRoot() ? Inode.ROOT : directories.get(path);
     }

@@ -180,6 +180,7 @@ public final class LiveDatabases {
         }
     }
 
+    /// Passes on the paths that are due for a scan.
     public void takeDue(Consumer<RelativePath> scan) {
         long nowNanos = clock.getAsLong();
         due.entrySet().removeIf(one -> {

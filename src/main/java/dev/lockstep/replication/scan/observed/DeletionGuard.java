@@ -132,6 +132,7 @@ public final class DeletionGuard {
         return haltReason == null;
     }
 
+    /// Returns whether the deletion of a missing file is halted.
     public boolean isHalted(Inode gone) {
         IndexRecord record = root.disks().reason() == null ? null : index.record(gone);
         return haltReason != null || (record != null && isAway(record));
@@ -181,6 +182,7 @@ public final class DeletionGuard {
         return index.record(record.diskName().directory());
     }
 
+    /// Returns the device number of the file's nearest ancestor directory that still exists.
     private long deviceAbove(IndexRecord gone) throws IOException {
         for (IndexRecord above = above(gone); above != null; above = above(above)) {
             RelativePath path = index.path(above);

@@ -354,6 +354,7 @@ public final class Observation implements Disk {
         return true;
     }
 
+    /// Records that a file was not found under its last known name.
     public void miss(Inode inode) {
         // Mark a previously scanned file as missing even if it is not in the folder index, because it may be
         // added to the index soon.

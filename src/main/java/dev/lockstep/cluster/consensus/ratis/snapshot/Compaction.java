@@ -63,6 +63,7 @@ public final class Compaction {
         }
     }
 
+    /// Called when a snapshot at `index` is started.
     public void begun(long index) {
         begun = new Position(index, applied.bytes());
     }

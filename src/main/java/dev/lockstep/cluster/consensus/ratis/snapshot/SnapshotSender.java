@@ -17,9 +17,13 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/// Sends one snapshot to one follower, with backpressure and without an overall timeout. It uses the messages of
-/// Ratis 3.3.0, whose own sender keeps even acknowledged parts on the heap until their deadline, and fails if an
-/// answer arrives before its part has been recorded as sent.
+/// Sends one snapshot to one follower, with backpressure: only a limited number of parts is in flight, and a part
+/// can be garbage-collected as soon as it has been sent. The transfer has no overall timeout. It fails only if
+/// the follower stops responding.
+///
+/// This class replaces the snapshot sender of Ratis 3.3.0, but uses the same messages. The Ratis sender keeps
+/// each part on the heap until the part's deadline, even if the part was acknowledged, so a fast link fills the
+/// heap. The Ratis sender also fails if an answer arrives before the part has been recorded as sent.
 ///
 /// The thread of the follower's `EntrySender` runs the transfer. Answers arrive on any thread.
 public final class SnapshotSender implements StreamObserver<InstallSnapshotReplyProto> {
@@ -48,7 +52,8 @@ public final class SnapshotSender implements StreamObserver<InstallSnapshotReply
         this.link = link;
     }
 
-    /// Returns once the follower has the snapshot, or has committed all entries that the snapshot covers.
+    /// Sends the snapshot. Returns once the follower has the snapshot, or has committed all entries that the
+    /// snapshot covers.
     ///
     /// @throws IOException if the transfer fails, or if this node no longer replicates to the follower
     public void send(SnapshotInfo snapshot) throws IOException {

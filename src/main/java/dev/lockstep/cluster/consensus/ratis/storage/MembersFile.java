@@ -35,6 +35,7 @@ public record MembersFile(Path directory) {
                 division.getRaftStorage().getStorageDir().getRoot().toPath());
     }
 
+    /// Returns whether Ratis has stored the member list from the log entry at `logIndex`.
     public boolean isStored(long logIndex) throws IOException {
         return Files.exists(file())
                 && LogEntryProto.parseFrom(Files.readAllBytes(file())).getIndex() == logIndex;
@@ -97,6 +98,7 @@ public record MembersFile(Path directory) {
         return peers.stream().anyMatch(peer -> peer.getId().equals(id));
     }
 
+    /// Replaces the member list that Ratis has stored, with effect from `logIndex`.
     private void replace(long logIndex, RaftConfigurationProto members) throws IOException {
         write(
                 file(),

@@ -38,7 +38,8 @@ public record OpenSegment(Path file) {
         return DurableFiles.list(current, NAME).stream().map(OpenSegment::new).toList();
     }
 
-    /// Returns the log index of the last complete record, or the index before the segment if there is none.
+    /// Returns the log index of the last complete record. If no record is complete, returns the index before the
+    /// segment's first index.
     long lastIndex() throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         long index = Long.parseLong(file.getFileName().toString().substring(NAME.length())) - 1;
@@ -64,7 +65,8 @@ public record OpenSegment(Path file) {
         return found;
     }
 
-    /// Durably overwrites a torn last record with zeros. Other damage stays, so that Ratis refuses the log.
+    /// Durably overwrites a torn last record with zeros. Any other damage is left in place, so that Ratis refuses
+    /// the log.
     public void removeTornRecord() throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int written = written(bytes);

@@ -21,7 +21,8 @@ public record VoteFile(Path directory) {
     private static final Pattern VOTE = Pattern.compile("votedFor=([a-z0-9][a-z0-9._-]*@[0-9a-f]{16}([0-9a-f]{16})?)?");
     private static final int LINES = 2;
 
-    /// Syncs the directory of the vote file. Ratis renames the file into place, which is durable only after that.
+    /// Makes the vote file durable. Ratis renames the file into place, but the rename is durable only after an
+    /// fsync of the directory.
     public static void sync(RaftServer.Division division) throws IOException {
         File current = division.getRaftStorage().getStorageDir().getCurrentDir();
         new DurableFiles().sync(current.toPath());
