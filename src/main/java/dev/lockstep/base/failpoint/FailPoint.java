@@ -90,7 +90,15 @@ public enum FailPoint {
     }
 
     private sealed interface Action {
-        record Panic(int time, AtomicInteger reached) implements Action {}
+        /// Halts the process when the point is reached for the given time, counted from 1.
+        final class Panic implements Action {
+            private final int time;
+            private final AtomicInteger reached = new AtomicInteger();
+
+            Panic(int time) {
+                this.time = time;
+            }
+        }
 
         record PanicIf(Path directory) implements Action {}
 
@@ -114,7 +122,7 @@ public enum FailPoint {
         String[] words = text.split(":", 2);
         String argument = words.length == 1 ? "1" : words[1];
         return switch (words[0]) {
-            case "panic" -> new Action.Panic(Integer.parseInt(argument), new AtomicInteger());
+            case "panic" -> new Action.Panic(Integer.parseInt(argument));
             case "panic-if" -> new Action.PanicIf(Path.of(argument));
             case "sleep" -> new Action.Sleep(Integer.parseInt(argument));
             case "error" -> new Action.Fail();
@@ -146,8 +154,8 @@ public enum FailPoint {
         return !ACTIONS.isEmpty()
                 && switch (ACTIONS.get(this)) {
                     case null -> false;
-                    case Action.Panic(int time, AtomicInteger reached) -> {
-                        if (reached.incrementAndGet() == time) {
+                    case Action.Panic panic -> {
+                        if (panic.reached.incrementAndGet() == panic.time) {
                             Runtime.getRuntime().halt(KILLED);
                         }
                         yield false;

@@ -13,7 +13,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The API credentials in the catalog. The key is the digest of the secret, so authentication takes one lookup.
-public record CredentialTable(OrderedStore.Records records) {
+public final class CredentialTable {
+    private final OrderedStore.Records records;
+
+    CredentialTable(OrderedStore.Records records) {
+        this.records = records;
+    }
+
     public Optional<ClusterCredential> withSecret(Digest secret) {
         return Optional.ofNullable(records.get(key(secret))).map(ClusterCredential::decode);
     }

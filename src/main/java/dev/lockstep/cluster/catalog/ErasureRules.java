@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /// Applies one erasure command by adding its effects to a batch. Only the thread that applies commits may use
 /// this class.
-record ErasureRules(OrderedStore.Records records, OrderedStore.Batch batch, long logIndex, ErasureProgress before) {
+final class ErasureRules {
     /// The maximum number of recorded erasures. At this limit, a new erasure replaces the record of the oldest
     /// erasure.
     private static final int ERASURES_MAX = 10_000;
@@ -31,8 +31,16 @@ record ErasureRules(OrderedStore.Records records, OrderedStore.Batch batch, long
     /// The limit is far above the size of any cluster. If a confirmation is discarded, the member sends it again.
     private static final int CONFIRMED_MAX = 256;
 
+    private final OrderedStore.Records records;
+    private final OrderedStore.Batch batch;
+    private final long logIndex;
+    private final ErasureProgress before;
+
     ErasureRules(OrderedStore.Records records, OrderedStore.Batch batch, long logIndex) {
-        this(records, batch, logIndex, ErasureProgress.of(records));
+        this.records = records;
+        this.batch = batch;
+        this.logIndex = logIndex;
+        this.before = ErasureProgress.of(records);
     }
 
     void order(HistoryCommand.OrderErasure order) {

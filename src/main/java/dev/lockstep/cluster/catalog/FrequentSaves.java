@@ -16,10 +16,16 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 /// Recognizes the intermediate versions of frequently saved files. A version is intermediate if there are several
 /// newer versions of the same entry or at the same path. The last version of a deleted or overwritten file is
 /// never intermediate.
-record FrequentSaves(OrderedStore.Records records) {
+final class FrequentSaves {
     /// The number of newer versions that make a version intermediate. A single save can create three versions,
     /// because an application may truncate the file, write it and rename it.
     private static final int NEWER_MIN = 4;
+
+    private final OrderedStore.Records records;
+
+    FrequentSaves(OrderedStore.Records records) {
+        this.records = records;
+    }
 
     boolean includes(HistoryRecord record) {
         return record.isLoser()

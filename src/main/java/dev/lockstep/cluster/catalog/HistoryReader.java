@@ -18,9 +18,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads history records from the catalog's key-value store.
-record HistoryReader(OrderedStore.Records records) {
+final class HistoryReader {
     private static final Comparator<HistoryRecord> NEWEST_FIRST =
             Comparator.comparing(HistoryRecord::revision).reversed();
+
+    private final OrderedStore.Records records;
+
+    HistoryReader(OrderedStore.Records records) {
+        this.records = records;
+    }
 
     /// @param live the entry that is currently at the path, or null if there is none
     List<HistoryRecord> of(RelativePath path, @Nullable Entry live, int limit) {

@@ -19,7 +19,13 @@ import java.util.Optional;
 ///
 /// The only rule is a compare-and-set. Leases and timeouts depend on clocks, so they are left to the nodes that
 /// propose the commands; see `LockLeases`.
-public record LockTable(OrderedStore.Records records) {
+public final class LockTable {
+    private final OrderedStore.Records records;
+
+    LockTable(OrderedStore.Records records) {
+        this.records = records;
+    }
+
     public Optional<HeldLock> holder(RelativePath path) {
         return Optional.ofNullable(records.get(key(Keys.LOCK, path))).map(HeldLock::decode);
     }

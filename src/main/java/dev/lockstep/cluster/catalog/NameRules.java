@@ -25,12 +25,21 @@ import java.util.Optional;
 /// A conflict name is computed from the wanted name, the proposer, and the content (for a directory, its id). If
 /// that name is also in use, a counter is added. These inputs are the same on every node, so all nodes choose the
 /// same name. No method overwrites an existing entry.
-///
-/// @param node the node that proposed the change
-/// @param now the revision that the change creates
-record NameRules(Draft tree, NodeId node, Revision now) {
+final class NameRules {
     private static final Attributes NEW_DIRECTORY = new Attributes(0755, 0);
     private static final int SYMLINK_MODE = 0777;
+
+    private final Draft tree;
+    private final NodeId node;
+    private final Revision now;
+
+    /// @param node the node that proposed the change
+    /// @param now the revision that the change creates
+    NameRules(Draft tree, NodeId node, Revision now) {
+        this.tree = tree;
+        this.node = node;
+        this.now = now;
+    }
 
     /// Resolves a path to a parent directory and a name, and creates the parent directories that are missing.
     ///

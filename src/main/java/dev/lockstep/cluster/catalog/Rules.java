@@ -49,7 +49,7 @@ import java.util.function.Supplier;
 ///   moved onto a file or symlink, the file or symlink gets the conflict name.
 ///
 /// `Conflicts` lists and resolves conflict copies, and `EqualCopies` deletes the redundant ones.
-record Rules(Draft tree, NameRules names, Revision now) {
+final class Rules {
     // Do not reword these reasons. The catalog stores them, so every release must produce the same text.
     private static final Outcome DELETED = new Outcome.Overruled("deleted");
     private static final Outcome MOVED = new Outcome.Overruled("moved");
@@ -59,12 +59,22 @@ record Rules(Draft tree, NameRules names, Revision now) {
     private static final Outcome NOT_AS_EXPECTED = new Outcome.Overruled("changed meanwhile");
     private static final Outcome CYCLE = new Outcome.Overruled("would lie within itself");
 
+    private final Draft tree;
+    private final NameRules names;
+    private final Revision now;
+
+    private Rules(Draft tree, NodeId node, Revision now) {
+        this.tree = tree;
+        this.names = new NameRules(tree, node, now);
+        this.now = now;
+    }
+
     /// Applies one change to the tree and returns its outcome.
     ///
     /// @param node the node that proposed the change
     /// @param now the log index of the commit, and the position of the change in its proposal
     static Outcome decide(Draft tree, NodeId node, Revision now, Change change) {
-        return new Rules(tree, new NameRules(tree, node, now), now).decide(change);
+        return new Rules(tree, node, now).decide(change);
     }
 
     private Outcome decide(Change change) {

@@ -14,15 +14,26 @@ import java.util.function.Predicate;
 ///
 /// If a removal is interrupted, the next removal may proceed after a time limit. Safety does not depend on these
 /// limits, because the catalog or the leader rejects any further step of a superseded removal.
-///
-/// @param answers checks whether a member responds
-/// @param unchanged for how long the caller has seen no progress of the removal `current`
-record RemovalQueue(VoterRemoval current, MemberList members, Predicate<NodeId> answers, Duration unchanged) {
+final class RemovalQueue {
     /// A member removal that makes no progress for this long is treated as interrupted. No step of a removal
     /// takes this long.
     static final Duration STEP_MAX = Duration.ofSeconds(30);
     /// The time that a node is given to restart with its new key.
     static final Duration RETURN_MAX = Duration.ofSeconds(60);
+
+    private final VoterRemoval current;
+    private final MemberList members;
+    private final Predicate<NodeId> answers;
+    private final Duration unchanged;
+
+    /// @param answers checks whether a member responds
+    /// @param unchanged for how long the caller has seen no progress of the removal `current`
+    RemovalQueue(VoterRemoval current, MemberList members, Predicate<NodeId> answers, Duration unchanged) {
+        this.current = current;
+        this.members = members;
+        this.answers = answers;
+        this.unchanged = unchanged;
+    }
 
     /// @param next the removal that wants to begin
     /// @return a human-readable clause that says why `next` has to wait, or empty if it may begin

@@ -20,11 +20,21 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Stages the images of SQLite databases. The methods block. Thread-safe.
-public record DatabaseImages(FolderRoot state, ContentStore store, Reservations reservations) {
+public final class DatabaseImages {
     private static final int BLOCK_BYTES = 4096;
+
+    private final FolderRoot state;
+    private final ContentStore store;
+    private final Reservations reservations;
 
     /// @param changedBytes the size of the blocks that differ from the previous image
     public record Image(Content.File content, DatabaseFiles.Stamps stamps, long changedBytes) {}
+
+    DatabaseImages(FolderRoot state, ContentStore store, Reservations reservations) {
+        this.state = state;
+        this.store = store;
+        this.reservations = reservations;
+    }
 
     /// Stages the current image durably, see [Capture#into].
     public Optional<Image> stage(Capture capture, BooleanSupplier mayLock, Content previous) throws IOException {

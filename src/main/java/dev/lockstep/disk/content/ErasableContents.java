@@ -11,12 +11,25 @@ import java.util.regex.Pattern;
 
 /// Lists and removes file contents for `lockstep erase`. Covers the contents that a [ContentStore] has in memory,
 /// in the staging directory and in the history. Thread-safe.
-public record ErasableContents(
-        ContentStore store, Location staged, Location history, FolderRoot folder, Prefixes prefixes) {
+public final class ErasableContents {
     /// Matches the digests in a file name. In the staging and history directories, each file name includes the
     /// digest of the file's data, or several possible digests. The pattern skips digests of symlink targets,
     /// which [StagedName] prefixes with `s`.
     private static final Pattern DIGEST = Pattern.compile("(?<!s)01[0-9a-f]{64}");
+
+    private final ContentStore store;
+    private final Location staged;
+    private final Location history;
+    private final FolderRoot folder;
+    private final Prefixes prefixes;
+
+    ErasableContents(ContentStore store, Location staged, Location history, FolderRoot folder, Prefixes prefixes) {
+        this.store = store;
+        this.staged = staged;
+        this.history = history;
+        this.folder = folder;
+        this.prefixes = prefixes;
+    }
 
     /// Passes the digest of each stored file content to the action at least once. This includes contents that are
     /// being received or moved. A content moves from memory to the staging directory to the history. The search

@@ -13,7 +13,12 @@ import java.util.function.Consumer;
 
 /// Erases the backup copies that were saved before local changes were reverted (see [UndoneFiles]). The copies
 /// are selected by path, because the catalog may already have dropped the history record for a copy. Thread-safe.
-public record ErasableCopies(FolderRoot state, UndoneIndex index, UnsentRecords unsent, UndoneUsage use) {
+public final class ErasableCopies {
+    private final FolderRoot state;
+    private final UndoneIndex index;
+    private final UnsentRecords unsent;
+    private final UndoneUsage use;
+
     /// Decides which copies to erase.
     public interface Choice {
         /// Returns whether the catalog currently refers to the file content with this digest.
@@ -24,6 +29,13 @@ public record ErasableCopies(FolderRoot state, UndoneIndex index, UnsentRecords 
         /// @param origin the path in the folder from which the copy was made
         /// @param writtenNanos the time at which the copy was made, in nanoseconds since 1970
         boolean covers(RelativePath origin, long writtenNanos);
+    }
+
+    ErasableCopies(FolderRoot state, UndoneIndex index, UnsentRecords unsent, UndoneUsage use) {
+        this.state = state;
+        this.index = index;
+        this.unsent = unsent;
+        this.use = use;
     }
 
     /// Removes the backup copies that match an erase request. A copy is kept if the catalog still refers to its

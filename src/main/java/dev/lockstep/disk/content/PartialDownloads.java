@@ -15,10 +15,18 @@ import java.util.function.LongFunction;
 
 /// Keeps the bytes of interrupted large downloads, so that the next attempt can continue where the last one
 /// stopped. Thread-safe.
-public record PartialDownloads(FolderRoot state, RelativePath staged) {
+public final class PartialDownloads {
     static final long BYTES_MIN = 1 << 20;
     private static final Duration KEPT_MAX = Duration.ofDays(7);
     private static final String BEGUN = ".begun";
+
+    private final FolderRoot state;
+    private final RelativePath staged;
+
+    PartialDownloads(FolderRoot state, RelativePath staged) {
+        this.state = state;
+        this.staged = staged;
+    }
 
     /// Returns how many bytes of the content have been received so far. These bytes have not been verified.
     long bytes(Content.File content) throws IOException {

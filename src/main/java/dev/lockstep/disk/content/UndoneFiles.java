@@ -173,7 +173,7 @@ public final class UndoneFiles {
                         && addedName(written.historyPath(), base).size() <= Name.BYTES_MAX
                 ? Rest.after(base, content, from)
                 : null;
-        Content.File base = rest == null ? null : rest.beginning();
+        Content.File base = rest == null ? null : rest.beginning;
         RelativePath path =
                 free(copyPath(written.historyPath(), base), rest == null ? content.sizeBytes() : rest.sizeBytes());
         boolean isKept = false;
@@ -232,7 +232,7 @@ public final class UndoneFiles {
                 to.truncate(earlier.ownBytes());
                 return false;
             }
-            finish(written, to, new UndoneIndex.Copy(rest.content(), earlier.path(), earlier.base()));
+            finish(written, to, new UndoneIndex.Copy(rest.content, earlier.path(), earlier.base()));
             use.added(0, rest.sizeBytes());
             return true;
         }
@@ -246,9 +246,20 @@ public final class UndoneFiles {
     }
 
     /// The bytes that were appended to a file since an earlier version, `beginning`.
-    ///
-    /// @param digester the hash state after the bytes of `beginning`
-    private record Rest(Content.File beginning, Content.File content, OpenContent source, MessageDigest digester) {
+    private static final class Rest {
+        private final Content.File beginning;
+        private final Content.File content;
+        private final OpenContent source;
+        private final MessageDigest digester;
+
+        /// @param digester the hash state after the bytes of `beginning`
+        Rest(Content.File beginning, Content.File content, OpenContent source, MessageDigest digester) {
+            this.beginning = beginning;
+            this.content = content;
+            this.source = source;
+            this.digester = digester;
+        }
+
         /// Returns the bytes of the file that follow `beginning`. Returns null if the file does not start with
         /// `beginning`, or if no bytes follow.
         static @Nullable Rest after(Content.File beginning, Content.File content, FileHandle file) throws IOException {

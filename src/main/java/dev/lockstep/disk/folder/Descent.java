@@ -8,7 +8,13 @@ import java.util.List;
 
 /// Opens an entry below a root descriptor without following symlinks or leaving the root. Uses openat2(2), in
 /// several steps if the path is too long for one call. On older kernels, opens one path component at a time.
-record Descent(boolean isKernelWalking) {
+final class Descent {
+    private final boolean isKernelWalking;
+
+    private Descent(boolean isKernelWalking) {
+        this.isKernelWalking = isKernelWalking;
+    }
+
     /// Probes whether the kernel supports openat2(2), and chooses the way to open paths accordingly.
     static Descent on(Scratch scratch, int root) {
         int probe = NativeCalls.openBeneath(scratch, root, scratch.put(List.of(), 0, 0), OpenFlags.PLACE_DIRECTORY, 0);

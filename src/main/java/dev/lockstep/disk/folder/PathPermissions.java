@@ -13,11 +13,19 @@ import dev.lockstep.disk.linux.SystemCall;
 import org.jspecify.annotations.Nullable;
 
 /// Implements [EntryPermissions] for an entry that is identified by its path in a [NativeFolderRoot].
-///
-/// @param expected the stat data of the only inode that may be changed, or null to accept any inode
-record PathPermissions(
-        NativeFolderRoot root, RelativePath path, @Nullable Stamp expected) implements EntryPermissions {
+final class PathPermissions implements EntryPermissions {
     private static final int WORKING_DIRECTORY = -100;
+
+    private final NativeFolderRoot root;
+    private final RelativePath path;
+    private final @Nullable Stamp expected;
+
+    /// @param expected the stat data of the only inode that may be changed, or null to accept any inode
+    PathPermissions(NativeFolderRoot root, RelativePath path, @Nullable Stamp expected) {
+        this.root = root;
+        this.path = path;
+        this.expected = expected;
+    }
 
     @Override
     public boolean chown(int owner, int group) throws FolderException {

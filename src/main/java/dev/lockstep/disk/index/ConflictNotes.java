@@ -10,8 +10,14 @@ import java.util.Map;
 
 /// Records the outdated conflict copies that this node is deleting, so that the deletions can be repeated after a
 /// crash. Thread-safe.
-public record ConflictNotes(IndexStore store) {
+public final class ConflictNotes {
     private static final byte COPY = 'k';
+
+    private final IndexStore store;
+
+    ConflictNotes(IndexStore store) {
+        this.store = store;
+    }
 
     public Map<EntryId, ConflictCause> all() {
         Map<EntryId, ConflictCause> causes = new LinkedHashMap<>();

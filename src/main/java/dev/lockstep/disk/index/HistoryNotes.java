@@ -6,11 +6,17 @@ import java.util.List;
 
 /// A small persistent map from names to numbers, for the bookkeeping of this node's file history. The values
 /// survive restarts, but a power loss may discard the most recent updates. Thread-safe.
-public record HistoryNotes(IndexStore store) {
+public final class HistoryNotes {
     private static final byte PREFIX = 'y';
 
     /// The key for the log index up to which this node has carried out all erase requests.
     public static final String ERASED = "erased";
+
+    private final IndexStore store;
+
+    HistoryNotes(IndexStore store) {
+        this.store = store;
+    }
 
     /// @return the stored number, or 0 if it was never set
     public long get(String name) {

@@ -10,9 +10,15 @@ import java.util.Set;
 
 /// Bookkeeping data that is saved in the folder index at each periodic sync of the file system. Unlike a change
 /// to a file's index record, a change to this data does not make another sync necessary. Thread-safe.
-public record SyncNotes(IndexStore store) {
+public final class SyncNotes {
     private static final byte GENERATION = 'g';
     private static final byte[] WAITING = {'u'};
+
+    private final IndexStore store;
+
+    SyncNotes(IndexStore store) {
+        this.store = store;
+    }
 
     /// Returns the minimum value that a disk's generation counter must have. The node stores this growing counter
     /// on the disk, so a lower value means that the disk was restored to an older state. Returns 0 if the disk

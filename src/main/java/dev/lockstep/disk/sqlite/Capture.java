@@ -16,13 +16,24 @@ import java.util.function.Predicate;
 /// - The write-ahead log has kept its header, so it was not restarted. A checkpoint may have changed the main file
 ///   during the copy, but only with pages that the log still has, and the log is read after the main file.
 /// - The main file is unchanged. If it is in the middle of a commit, its journal rolls the copy back.
-///
-/// @param isSettled whether the next write to a file with this stat data would change the stat data
-public record Capture(DatabaseFiles files, Predicate<Stamp> isSettled) {
+public final class Capture {
     /// The lock of the first reader in the log's index. While it is held, no checkpoint writes to the main file.
     private static final int FIRST_READER_BYTE = 123;
 
     private static final int SLICE_BYTES = 256 << 10;
+
+    private final DatabaseFiles files;
+    private final Predicate<Stamp> isSettled;
+
+    /// @param isSettled whether the next write to a file with this stat data would change the stat data
+    public Capture(DatabaseFiles files, Predicate<Stamp> isSettled) {
+        this.files = files;
+        this.isSettled = isSettled;
+    }
+
+    public DatabaseFiles files() {
+        return files;
+    }
 
     /// Writes the image to an empty file, and makes its transactions durable in the database.
     ///

@@ -14,7 +14,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The database is changed in place, because such a program has already resolved its name. If the node is killed or
 /// loses power during a change, the next connection finds the old image or the new one.
-public record ExclusiveDatabase(DatabaseFiles files, FileHandle main) implements AutoCloseable {
+public final class ExclusiveDatabase implements AutoCloseable {
+    private final DatabaseFiles files;
+    private final FileHandle main;
+
+    private ExclusiveDatabase(DatabaseFiles files, FileHandle main) {
+        this.files = files;
+        this.main = main;
+    }
+
+    public DatabaseFiles files() {
+        return files;
+    }
+
+    public FileHandle main() {
+        return main;
+    }
+
     /// Takes a write lease and SQLite's exclusive lock. Where the kernel grants no leases, only the lock protects
     /// the database.
     ///

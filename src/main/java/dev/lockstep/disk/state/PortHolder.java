@@ -13,7 +13,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Finds the program that listens on a TCP port of this machine.
-public record PortHolder(Machine machine) {
+public final class PortHolder {
+    private final Machine machine;
+
+    public PortHolder(Machine machine) {
+        this.machine = machine;
+    }
+
     public static PortHolder real() {
         return new PortHolder(Machine.real());
     }

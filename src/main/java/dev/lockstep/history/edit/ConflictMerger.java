@@ -19,15 +19,25 @@ import java.util.function.Function;
 
 /// Merges a text file and its conflict copy against the version from which both started. It runs only when a user
 /// asks for it. Thread-safe; the methods block.
-public record ConflictMerger(Edits edits, FolderHistory history, Uploads uploads) {
+public final class ConflictMerger {
     /// The largest merge needs a considerable part of the heap, which all folders of the process share.
     private static final ReentrantLock ONE_AT_A_TIME = new ReentrantLock();
+
+    private final Edits edits;
+    private final FolderHistory history;
+    private final Uploads uploads;
 
     /// A merge that has been computed but not saved.
     public record Preview(RelativePath file, Revision fileRevision, Revision copyRevision, MergedText text) {}
 
     private record Versions(
             RelativePath path, Entry file, Entry copy, Optional<Revision> base, String fileNode, String copyNode) {}
+
+    public ConflictMerger(Edits edits, FolderHistory history, Uploads uploads) {
+        this.edits = edits;
+        this.history = history;
+        this.uploads = uploads;
+    }
 
     /// Computes the merge for a conflict copy, and changes nothing.
     public Preview preview(RelativePath copy) throws MergedText.Impossible, IOException, InterruptedException {

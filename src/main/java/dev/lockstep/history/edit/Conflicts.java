@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Optional;
 
 /// Lists conflict copies, and resolves each conflict with a single proposal. Thread-safe.
-public record Conflicts(Catalog catalog, Edits edits) {
+public final class Conflicts {
+    private final Catalog catalog;
+    private final Edits edits;
+
     /// Selects which version to keep. The other version remains in the history.
     public enum Keep {
         /// Keeps the original file and deletes the conflict copy.
@@ -37,6 +40,11 @@ public record Conflicts(Catalog catalog, Edits edits) {
     /// @param copyRevision the revision of the conflict copy that the user saw
     /// @param fileRevision the revision of the original file that the user saw; empty if that file did not exist
     public record Settlement(RelativePath copy, Revision copyRevision, Optional<Revision> fileRevision, Keep keep) {}
+
+    Conflicts(Catalog catalog, Edits edits) {
+        this.catalog = catalog;
+        this.edits = edits;
+    }
 
     // --- listing ---
 

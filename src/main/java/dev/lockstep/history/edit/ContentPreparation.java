@@ -26,8 +26,17 @@ import java.util.Set;
 
 /// Makes the content of a current or old file version available, so that a new proposal can reuse the content.
 /// Thread-safe; the methods block.
-public record ContentPreparation(ContentSearch search, Edits edits) {
+public final class ContentPreparation {
     private static final Duration GROUP_PATIENCE = Duration.ofSeconds(2);
+
+    private final ContentSearch search;
+    private final Edits edits;
+
+    ContentPreparation(ContentSearch search, Edits edits) {
+        this.search = search;
+        this.edits = edits;
+    }
+
     /// @param path the path that users see in the progress of the transfer
     public Prepared prepare(Content.File file, RelativePath path, long deadline)
             throws IOException, InterruptedException {

@@ -34,21 +34,45 @@ import java.util.function.Function;
 ///
 /// Each request is turned into a proposal that is based on the current revisions in the catalog. If a concurrent
 /// change is committed first, the proposal is computed again. Thread-safe; the methods block.
-///
-/// @param person the user name under which the journal records the changes; empty if unknown
-public record Edits(
-        Catalog catalog,
-        ReadPoint readPoint,
-
-        ContentSearch search,
-        ContentStore store,
-        FolderReplica replica,
-        LocalObstacles local,
-        String person) {
+public final class Edits {
     private static final Duration RETRY = Duration.ofMillis(20);
     /// The maximum depth of a new path whose parent directories are missing. One commit creates all missing
     /// directories, and the total length of their paths is quadratic in the depth.
     private static final int NEW_NAMES_MAX = 256;
+
+    private final Catalog catalog;
+    private final ReadPoint readPoint;
+    private final ContentSearch search;
+    private final ContentStore store;
+    private final FolderReplica replica;
+    private final LocalObstacles local;
+    private final String person;
+
+    /// @param person the user name under which the journal records the changes; empty if unknown
+    public Edits(
+            Catalog catalog,
+            ReadPoint readPoint,
+            ContentSearch search,
+            ContentStore store,
+            FolderReplica replica,
+            LocalObstacles local,
+            String person) {
+        this.catalog = catalog;
+        this.readPoint = readPoint;
+        this.search = search;
+        this.store = store;
+        this.replica = replica;
+        this.local = local;
+        this.person = person;
+    }
+
+    public ContentStore store() {
+        return store;
+    }
+
+    FolderReplica replica() {
+        return replica;
+    }
 
     /// @param name the user name under which the journal records the changes
     public Edits by(String name) {

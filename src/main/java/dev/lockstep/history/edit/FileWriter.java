@@ -22,9 +22,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes and deletes files for API requests. The expected revision is checked when the commit is applied, so
 /// only one of several concurrent writers succeeds. Thread-safe; the methods block.
-public record FileWriter(Edits edits, ContentStore store, InstantSource clock) {
+public final class FileWriter {
     /// The time that is added to the timeout for each mebibyte that has to be copied to a majority of the nodes.
     private static final Duration TIME_PER_MEBIBYTE = Duration.ofMillis(500);
+
+    private final Edits edits;
+    private final ContentStore store;
+    private final InstantSource clock;
 
     /// Decides whether the current revision of a file may be replaced. The argument is empty if the file does not
     /// exist.
@@ -37,6 +41,12 @@ public record FileWriter(Edits edits, ContentStore store, InstantSource clock) {
         default boolean renew() throws IOException, InterruptedException {
             return false;
         }
+    }
+
+    FileWriter(Edits edits, ContentStore store, InstantSource clock) {
+        this.edits = edits;
+        this.store = store;
+        this.clock = clock;
     }
 
     /// Writes a request body as the new content of a file, and creates missing parent directories.

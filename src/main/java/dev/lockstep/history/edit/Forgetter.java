@@ -20,10 +20,20 @@ import java.util.concurrent.TimeoutException;
 
 /// Implements `lockstep forget`, which stops the replication of ignored paths. Every node keeps its copies of the
 /// files.
-public record Forgetter(Catalog catalog, ReadPoint readPoint, FolderReplica replica) {
+public final class Forgetter {
     private static final long RETRY_MILLIS = 50;
     /// The maximum number of changes that may be pending at the same time.
     private static final int CHANGES_MAX = 512;
+
+    private final Catalog catalog;
+    private final ReadPoint readPoint;
+    private final FolderReplica replica;
+
+    public Forgetter(Catalog catalog, ReadPoint readPoint, FolderReplica replica) {
+        this.catalog = catalog;
+        this.readPoint = readPoint;
+        this.replica = replica;
+    }
 
     /// @return the number of entries that were removed from replication
     /// @throws IOException if the path does not exist, if no ignore rule matches the path, or if the cluster does

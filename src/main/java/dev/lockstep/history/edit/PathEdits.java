@@ -24,11 +24,19 @@ import java.util.function.Predicate;
 
 /// Carries out the API requests that rename or copy a file or directory, or that create or delete a directory.
 /// Thread-safe; the methods block.
-public record PathEdits(Edits edits, LocalObstacles local) {
+public final class PathEdits {
     /// The maximum number of entries whose deletions are proposed concurrently.
     private static final int DELETED_TOGETHER = 1_024;
 
     private static final Duration DECISION = Duration.ofSeconds(30);
+
+    private final Edits edits;
+    private final LocalObstacles local;
+
+    PathEdits(Edits edits, LocalObstacles local) {
+        this.edits = edits;
+        this.local = local;
+    }
 
     /// Moves a file, or a directory with all its contents, and creates missing parent directories.
     ///

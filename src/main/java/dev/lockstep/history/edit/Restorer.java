@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Restores an old revision of a file. The old content is proposed as an ordinary edit, which creates a new
 /// revision. Thread-safe; the methods block.
-public record Restorer(Catalog catalog, Edits edits) {
+public final class Restorer {
+    private final Catalog catalog;
+    private final Edits edits;
+
     /// Chooses the attributes of a restored file or symlink.
     public interface Permissions {
         /// @param live the entry that is being replaced; empty if the path does not exist
@@ -29,6 +32,11 @@ public record Restorer(Catalog catalog, Edits edits) {
 
         /// Returns the attributes for parent directories that have to be created.
         NewAttributes fresh();
+    }
+
+    Restorer(Catalog catalog, Edits edits) {
+        this.catalog = catalog;
+        this.edits = edits;
     }
 
     /// @param revision the revision to restore. If empty, this restores the revision before the current revision,

@@ -22,8 +22,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The files of an ordinary lock are those at and below its path, which may lead through a symlink. The files of a
 /// hook's lock are those that changed during the hook's last run, anywhere in the folder.
-public record LockHandover(Catalog catalog, Barrier barrier, LinkTargets targets) {
+public final class LockHandover {
     private static final int SYMLINKS_MAX = 40;
+
+    private final Catalog catalog;
+    private final Barrier barrier;
+    private final LinkTargets targets;
+
+    public LockHandover(Catalog catalog, Barrier barrier, LinkTargets targets) {
+        this.catalog = catalog;
+        this.barrier = barrier;
+        this.targets = targets;
+    }
+
+    Barrier barrier() {
+        return barrier;
+    }
 
     /// Waits until this node has committed the files of a lock.
     ///

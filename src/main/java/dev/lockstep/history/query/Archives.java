@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes selected entries of a directory, and everything below them, as a ZIP archive. The archive shows the
 /// state at a single log index. Thread-safe; the methods block.
-public record Archives(Catalog catalog, ReadPoint readPoint, ContentSearch search, ContentStore store) {
+public final class Archives {
     /// The name of the file in an archive that lists the omitted entries.
     static final String LEFT_OUT = "LEFT OUT.txt";
 
@@ -44,6 +44,11 @@ public record Archives(Catalog catalog, ReadPoint readPoint, ContentSearch searc
     private static final int LEFT_OUT_MODE = 0644;
     private static final Pattern COMPRESSED = Pattern.compile(
             "(?is).*\\.(jpe?g|png|gif|webp|avif|heic|mp[34]|m4[av]|mkv|mov|webm|zip|jar|t?gz|xz|zst|7z|od[tsp]|docx|xlsx|pptx)");
+
+    private final Catalog catalog;
+    private final ReadPoint readPoint;
+    private final ContentSearch search;
+    private final ContentStore store;
 
     /// @param isChosen selects among the direct children of the directory
     /// @param mayList decides whether the caller may see the names in a directory
@@ -59,6 +64,13 @@ public record Archives(Catalog catalog, ReadPoint readPoint, ContentSearch searc
     public interface Output {
         /// @return the stream, or empty if the caller only wants to know whether the archive can be written
         Optional<OutputStream> open(long logIndex) throws IOException;
+    }
+
+    public Archives(Catalog catalog, ReadPoint readPoint, ContentSearch search, ContentStore store) {
+        this.catalog = catalog;
+        this.readPoint = readPoint;
+        this.search = search;
+        this.store = store;
     }
 
     /// @return the path of the directory, once the archive has been written

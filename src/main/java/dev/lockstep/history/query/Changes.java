@@ -25,7 +25,7 @@ import java.util.stream.Gatherers;
 
 /// Serves the committed changes in log order to clients that poll for them. Nodes keep no state for a client, so
 /// the client can continue after its last log index at any node. Thread-safe; the methods block.
-public record Changes(Catalog catalog, ReadPoint readPoint, LogProgress progress, FolderReplica replica) {
+public final class Changes {
     /// The maximum time for which a change is withheld from clients because it is not in this node's folder yet.
     /// Writing a change to the folder can be delayed by an application that keeps the file open.
     private static final Duration PLACING_MAX = Duration.ofSeconds(10);
@@ -41,6 +41,11 @@ public record Changes(Catalog catalog, ReadPoint readPoint, LogProgress progress
     private static final long WAKE_MILLIS = 2;
     /// Each check reads the whole backlog, so more renamed directories in one page are checked in groups.
     private static final int DIRECTORY_CHECKS_MAX = 8;
+
+    private final Catalog catalog;
+    private final ReadPoint readPoint;
+    private final LogProgress progress;
+    private final FolderReplica replica;
 
     /// A client's request for changes.
     ///
@@ -78,6 +83,13 @@ public record Changes(Catalog catalog, ReadPoint readPoint, LogProgress progress
     /// @param last the last log index that the catalog has applied
     /// @param first the first log index whose changes are known
     public record Known(long last, long first) {}
+
+    public Changes(Catalog catalog, ReadPoint readPoint, LogProgress progress, FolderReplica replica) {
+        this.catalog = catalog;
+        this.readPoint = readPoint;
+        this.progress = progress;
+        this.replica = replica;
+    }
 
     public Known known() {
         return catalog.read(view -> new Known(view.appliedIndex(), firstWithoutGap(view)));

@@ -11,7 +11,15 @@ import java.util.function.Function;
 
 /// Determines which old file contents are still stored on this node or on a reachable server. Each call blocks
 /// until the servers have answered.
-public record KeptContents(ContentStore store, ContentSearch search) implements Function<List<Digest>, Set<Digest>> {
+public final class KeptContents implements Function<List<Digest>, Set<Digest>> {
+    private final ContentStore store;
+    private final ContentSearch search;
+
+    public KeptContents(ContentStore store, ContentSearch search) {
+        this.store = store;
+        this.search = search;
+    }
+
     @Override
     public Set<Digest> apply(List<Digest> contents) {
         Set<Digest> kept = new HashSet<>();

@@ -17,13 +17,21 @@ import java.util.OptionalLong;
 ///
 /// A saved file becomes visible to reads only once it is committed. The folder may lag behind the catalog;
 /// `Gathering` waits for the folder.
-public record ReadPoint(Consensus consensus, Catalog catalog) {
+public final class ReadPoint {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     /// How long to keep retrying while a new leader is being elected.
     private static final Duration ELECTION = Duration.ofSeconds(2);
 
     private static final Duration ASK_AGAIN = Duration.ofMillis(50);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
+
+    private final Consensus consensus;
+    private final Catalog catalog;
+
+    public ReadPoint(Consensus consensus, Catalog catalog) {
+        this.consensus = consensus;
+        this.catalog = catalog;
+    }
 
     /// Waits until the catalog has applied all commits that any node made before this call.
     ///

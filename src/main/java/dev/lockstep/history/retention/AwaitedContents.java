@@ -18,11 +18,20 @@ import java.util.function.Supplier;
 
 /// Finds the file contents that this node still has to write to its folder, by comparing the catalog with the
 /// folder index. The comparison uses bounded memory, and does not run on the control loop. Thread-safe.
-///
-/// @param compared supplies a future that completes once the catalog has caught up with the cluster after a start
-record AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<CompletableFuture<Boolean>> compared) {
+final class AwaitedContents {
     private static final int PAGE_ENTRIES = 512;
     private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private final Catalog catalog;
+    private final FolderContents inFolder;
+    private final Supplier<CompletableFuture<Boolean>> compared;
+
+    /// @param compared supplies a future that completes once the catalog has caught up with the cluster after a start
+    AwaitedContents(Catalog catalog, FolderContents inFolder, Supplier<CompletableFuture<Boolean>> compared) {
+        this.catalog = catalog;
+        this.inFolder = inFolder;
+        this.compared = compared;
+    }
 
     static AwaitedContents of(Redundancy.Sources parts) {
         return new AwaitedContents(parts.catalog(), parts.store().inFolder(), parts.replica()::compared);

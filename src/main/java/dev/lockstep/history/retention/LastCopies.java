@@ -14,7 +14,17 @@ import java.util.stream.Collectors;
 /// order of the servers for each file content. The first server in that order that has a copy must keep it. One
 /// copy therefore survives even if all servers prune simultaneously. Each call blocks until the servers have
 /// answered.
-record LastCopies(NodeId self, Supplier<List<NodeId>> servers, ContentSearch search) implements Pruner.OtherHolders {
+final class LastCopies implements Pruner.OtherHolders {
+    private final NodeId self;
+    private final Supplier<List<NodeId>> servers;
+    private final ContentSearch search;
+
+    LastCopies(NodeId self, Supplier<List<NodeId>> servers, ContentSearch search) {
+        this.self = self;
+        this.servers = servers;
+        this.search = search;
+    }
+
     @Override
     public Set<Digest> keptHere(List<Digest> contents) {
         Keepers keepers = new Keepers(servers.get(), Optional.empty());

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Each node notes when its first scan began, and when the files of that scan were committed. If a node does not
 /// answer,
 /// or was set up by a version before 1.2, its import is assumed to cover the first day of the cluster.
-public record FirstImport(NodeId self, Catalog catalog, HistoryNotes notes, PeerQuestions questions) {
+public final class FirstImport {
     public static final String CALL = "rewind.first-import";
 
     private static final String BEGUN = "import-begun";
@@ -34,6 +34,11 @@ public record FirstImport(NodeId self, Catalog catalog, HistoryNotes notes, Peer
     private static final Duration ASSUMED_LENGTH = Duration.ofDays(1);
     private static final Duration CHECK_EVERY = Duration.ofMillis(250);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+
+    private final NodeId self;
+    private final Catalog catalog;
+    private final HistoryNotes notes;
+    private final PeerQuestions questions;
 
     /// The time of an import, by the clock of its node.
     record ImportPeriod(long begunMillis, long endedMillis) {
@@ -46,6 +51,13 @@ public record FirstImport(NodeId self, Catalog catalog, HistoryNotes notes, Peer
                     && proposed <= endedMillis
                     && (modified <= begunMillis || modified > proposed);
         }
+    }
+
+    public FirstImport(NodeId self, Catalog catalog, HistoryNotes notes, PeerQuestions questions) {
+        this.self = self;
+        this.catalog = catalog;
+        this.notes = notes;
+        this.questions = questions;
     }
 
     /// Notes the beginning of the import if this node is new. Call this before the folder is scanned.

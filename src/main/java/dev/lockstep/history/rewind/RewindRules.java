@@ -18,12 +18,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A deleted entry is restored as a new entry. Each change takes effect only if the affected entries have not
 /// changed in the meantime.
-record RewindRules(
-        Catalog.View then, Catalog.View planned, Catalog.View now, Counterparts atPlan, Counterparts current) {
+final class RewindRules {
+    private static final Next DONE = new Next.Done();
+
+    private final Catalog.View then;
+    private final Catalog.View planned;
+    private final Catalog.View now;
+    private final Counterparts atPlan;
+    private final Counterparts current;
+
     /// @param then the earlier tree
     /// @param planned the tree at the time when the rewind was planned
     RewindRules(Catalog.View then, Catalog.View planned, Catalog.View now, Counterparts atPlan) {
-        this(then, planned, now, atPlan, new Counterparts(then, now));
+        this.then = then;
+        this.planned = planned;
+        this.now = now;
+        this.atPlan = atPlan;
+        this.current = new Counterparts(then, now);
     }
 
     sealed interface Next {
@@ -42,8 +53,6 @@ record RewindRules(
         /// @param content the file content that the change needs, if any
         record Proceed(Change.Conditional change, Optional<Content.File> content) implements Next {}
     }
-
-    private static final Next DONE = new Next.Done();
 
     Next next(EntryId id) {
         Entry earlier = then.entry(id);

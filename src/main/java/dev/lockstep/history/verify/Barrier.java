@@ -43,15 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// sync fails if a file is unreadable, or if the node has halted deletions. A member may be unable to write an
 /// entry, for example because its disk is full or the file is open for writing. In that case `--all` fails at the
 /// timeout, whereas `--up` lists the entry and succeeds.
-///
-/// @param questions sends requests to all members that have a folder, which are the servers and the readers
-public record Barrier(
-        NodeId self,
-        Consensus consensus,
-        FolderReplica replica,
-        FolderWatch watcher,
-        PeerQuestions questions,
-        Predicate<NodeId> isReader) {
+public final class Barrier {
     public static final String PLACED = "verify.placed";
     /// A [#PLACED] request for log index 0, which every member can answer immediately. It serves as a ping.
     static final Bytes SIGN_OF_LIFE = Bytes.utf8("0 0");
@@ -65,6 +57,13 @@ public record Barrier(
     /// Older releases never send the flag.
     private static final String LISTING = "listing";
 
+    private final NodeId self;
+    private final Consensus consensus;
+    private final FolderReplica replica;
+    private final FolderWatch watcher;
+    private final PeerQuestions questions;
+    private final Predicate<NodeId> isReader;
+
     /// Specifies which members must have written the changes to their folders.
     public enum Reach {
         NONE,
@@ -72,6 +71,34 @@ public record Barrier(
         ANSWERING,
         /// `--all`: every server, and the readers that respond.
         ALL
+    }
+
+    /// @param questions sends requests to all members that have a folder, which are the servers and the readers
+    public Barrier(
+            NodeId self,
+            Consensus consensus,
+            FolderReplica replica,
+            FolderWatch watcher,
+            PeerQuestions questions,
+            Predicate<NodeId> isReader) {
+        this.self = self;
+        this.consensus = consensus;
+        this.replica = replica;
+        this.watcher = watcher;
+        this.questions = questions;
+        this.isReader = isReader;
+    }
+
+    public NodeId self() {
+        return self;
+    }
+
+    FolderReplica replica() {
+        return replica;
+    }
+
+    FolderWatch watcher() {
+        return watcher;
     }
 
     /// Waits until all changes that were made in this node's folder before the call are committed. Also waits

@@ -12,14 +12,25 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /// Makes every node read and verify all its files, and collects the progress of each node. Thread-safe.
-///
-/// @param failed receives an unexpected exception that aborts the verification
-public record DeepVerify(NodeId self, Scrub scrub, PeerQuestions questions, Consumer<Throwable> failed) {
+public final class DeepVerify {
     public static final String DEEP = "verify.deep";
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final String START = "start";
     private static final String LOOK = "look";
+
+    private final NodeId self;
+    private final Scrub scrub;
+    private final PeerQuestions questions;
+    private final Consumer<Throwable> failed;
+
+    /// @param failed receives an unexpected exception that aborts the verification
+    public DeepVerify(NodeId self, Scrub scrub, PeerQuestions questions, Consumer<Throwable> failed) {
+        this.self = self;
+        this.scrub = scrub;
+        this.questions = questions;
+        this.failed = failed;
+    }
 
     /// Starts the verification on every reachable node on which it is not already running.
     void start() throws InterruptedException {

@@ -17,14 +17,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /// Compares the catalogs and folders of all members. Thread-safe.
-///
-/// @param entries supplies the number of entries in the catalog
-public record FolderComparison(
-        Barrier barrier,
-        Function<Predicate<RelativePath>, TreeState> audit,
-        LongSupplier entries,
-        DeepVerify deepVerify,
-        PeerQuestions questions) {
+public final class FolderComparison {
     public static final String TREE = "verify.tree";
     /// Starts a line of [TreeState#uncompared] in an answer. To an older node, it is only an indentation.
     private static final String UNCOMPARED = "\t";
@@ -34,6 +27,26 @@ public record FolderComparison(
     /// The time that one pass over the folder may take for each entry in the catalog. A million entries get 17
     /// minutes.
     private static final Duration TIME_PER_ENTRY = Duration.ofMillis(1);
+
+    private final Barrier barrier;
+    private final Function<Predicate<RelativePath>, TreeState> audit;
+    private final LongSupplier entries;
+    private final DeepVerify deepVerify;
+    private final PeerQuestions questions;
+
+    /// @param entries supplies the number of entries in the catalog
+    public FolderComparison(
+            Barrier barrier,
+            Function<Predicate<RelativePath>, TreeState> audit,
+            LongSupplier entries,
+            DeepVerify deepVerify,
+            PeerQuestions questions) {
+        this.barrier = barrier;
+        this.audit = audit;
+        this.entries = entries;
+        this.deepVerify = deepVerify;
+        this.questions = questions;
+    }
 
     public TreeState here() {
         return audit.apply(_ -> false);

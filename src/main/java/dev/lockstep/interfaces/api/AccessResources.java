@@ -16,9 +16,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Serves the requests with which browsers sign in and find the dashboards of the other folders.
-///
-/// @param home supplies the URL at which browsers can reach this node
-record AccessResources(FolderPage own, FolderRegistry board, Supplier<String> home, DashboardFiles dashboard) {
+final class AccessResources {
+    private final FolderPage own;
+    private final FolderRegistry board;
+    private final Supplier<String> home;
+    private final DashboardFiles dashboard;
+
+    /// @param home supplies the URL at which browsers can reach this node
+    AccessResources(FolderPage own, FolderRegistry board, Supplier<String> home, DashboardFiles dashboard) {
+        this.own = own;
+        this.board = board;
+        this.home = home;
+        this.dashboard = dashboard;
+    }
+
     void link(ApiCall call) throws IOException, InterruptedException {
         RequestBodies.SignIn asked = call.body(RequestBodies.SignIn.class);
         Role role = Role.parse(ApiCall.required("role", asked.role()));

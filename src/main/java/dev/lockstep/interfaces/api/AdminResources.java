@@ -29,12 +29,20 @@ import java.util.regex.Pattern;
 
 /// Handles administrative requests: waiting for replication (`sync`), verification, halted deletions, settings
 /// and cluster membership.
-record AdminResources(Node node, ClusterOverview overview) {
+final class AdminResources {
     private static final Address MEMBER = new Address("10.0.0.1", 8001);
     private static final Pattern HOOK = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final int HOOKS_MAX = 100;
     private static final Duration SCAN_MAX = Duration.ofSeconds(5);
     private static final Duration ASK_AGAIN = Duration.ofMillis(20);
+
+    private final Node node;
+    private final ClusterOverview overview;
+
+    AdminResources(Node node, ClusterOverview overview) {
+        this.node = node;
+        this.overview = overview;
+    }
 
     void sync(ApiCall call) throws IOException, InterruptedException {
         RequestBodies.Sync asked = call.body(RequestBodies.Sync.class);

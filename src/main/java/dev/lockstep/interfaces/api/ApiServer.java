@@ -44,15 +44,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The HTTP server of a node. Requests run on virtual threads.
-public record ApiServer(
-        Server server,
-        ClusterOverview overview,
-        EventStream events,
-        Routes routes,
-        FolderRegistry board,
-        FolderPage page,
-        Periodic measuring)
-        implements AutoCloseable {
+public final class ApiServer implements AutoCloseable {
     private static final int THREADS_MAX = 16;
     /// The maximum size of the request line and the headers. A Linux path has up to 4095 bytes, and
     /// percent-encoding can triple its length. The remaining space is for the headers.
@@ -64,6 +56,35 @@ public record ApiServer(
     private static final Duration MEASURE_EVERY = Duration.ofSeconds(10);
 
     private static final Logger log = LoggerFactory.getLogger(ApiServer.class);
+
+    private final Server server;
+    private final ClusterOverview overview;
+    private final EventStream events;
+    private final Routes routes;
+    private final FolderRegistry board;
+    private final FolderPage page;
+    private final Periodic measuring;
+
+    private ApiServer(
+            Server server,
+            ClusterOverview overview,
+            EventStream events,
+            Routes routes,
+            FolderRegistry board,
+            FolderPage page,
+            Periodic measuring) {
+        this.server = server;
+        this.overview = overview;
+        this.events = events;
+        this.routes = routes;
+        this.board = board;
+        this.page = page;
+        this.measuring = measuring;
+    }
+
+    Routes routes() {
+        return routes;
+    }
 
     /// Starts the server for a process that runs a single node.
     ///

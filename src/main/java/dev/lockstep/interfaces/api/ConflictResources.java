@@ -23,10 +23,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Handles the requests that list, merge and resolve conflicts.
-record ConflictResources(Editing editing, FolderHistory history) {
+final class ConflictResources {
     private static final int CONFLICTS_USUAL = 1_000;
     private static final int CONFLICTS_MAX = 20_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final Editing editing;
+    private final FolderHistory history;
+
+    ConflictResources(Editing editing, FolderHistory history) {
+        this.editing = editing;
+        this.history = history;
+    }
 
     void list(ApiCall call) throws IOException, InterruptedException {
         int limit = (int) call.number("limit", CONFLICTS_USUAL, 1, CONFLICTS_MAX);

@@ -19,8 +19,18 @@ import org.slf4j.spi.LoggingEventBuilder;
 
 /// Serves the requests that create, list and revoke API credentials. A credential belongs either to this node or
 /// to the whole cluster, and both kinds share one set of names.
-record CredentialResources(Access access, ClusterAccess cluster, HttpsServers servers) {
+final class CredentialResources {
     private static final Logger log = LoggerFactory.getLogger(CredentialResources.class);
+
+    private final Access access;
+    private final ClusterAccess cluster;
+    private final HttpsServers servers;
+
+    CredentialResources(Access access, ClusterAccess cluster, HttpsServers servers) {
+        this.access = access;
+        this.cluster = cluster;
+        this.servers = servers;
+    }
 
     void list(ApiCall call) throws IOException, InterruptedException {
         List<Responses.Granted> all = new ArrayList<>();

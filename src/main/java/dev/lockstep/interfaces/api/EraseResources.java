@@ -15,7 +15,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the requests to erase the old versions of a path.
-record EraseResources(Eraser eraser, Changes changes) {
+final class EraseResources {
+    private final Eraser eraser;
+    private final Changes changes;
+
+    EraseResources(Eraser eraser, Changes changes) {
+        this.eraser = eraser;
+        this.changes = changes;
+    }
+
     /// Responds with a preview of the versions that would be erased, or starts the erasure. The response does not
     /// wait until all members have erased their copies. Clients can follow that progress in the node's status.
     void erase(ApiCall call) throws IOException, InterruptedException {

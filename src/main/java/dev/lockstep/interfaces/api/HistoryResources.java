@@ -28,7 +28,19 @@ import org.jspecify.annotations.Nullable;
 /// Handles the requests that read a path in the folder: file contents, archives, listings and histories. Reads
 /// are linearizable by default. With `?consistency=local`, a read uses this node's own state, which may be stale.
 /// Every successful response contains the log index at which the data was read.
-record HistoryResources(FolderHistory history, Archives archives, Changes changes, DiskUsage usage) {
+final class HistoryResources {
+    private final FolderHistory history;
+    private final Archives archives;
+    private final Changes changes;
+    private final DiskUsage usage;
+
+    HistoryResources(FolderHistory history, Archives archives, Changes changes, DiskUsage usage) {
+        this.history = history;
+        this.archives = archives;
+        this.changes = changes;
+        this.usage = usage;
+    }
+
     private static boolean isLocal(ApiCall call) {
         String consistency = call.request().getParameter("consistency");
         if (consistency != null && !consistency.equals("local") && !consistency.equals("linearizable")) {

@@ -25,10 +25,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the requests for past changes: the journal (newest change first) and the timeline.
-record JournalResources(Changes changes) {
+final class JournalResources {
     private static final int LIMIT = 100;
     private static final int BUCKETS = 60;
     private static final int BUCKETS_MAX = 1_000;
+
+    private final Changes changes;
+
+    JournalResources(Changes changes) {
+        this.changes = changes;
+    }
 
     void journal(ApiCall call) throws IOException, InterruptedException {
         call.load().awaitTurn();

@@ -17,8 +17,14 @@ import java.util.List;
 import java.util.Optional;
 
 /// Handles the requests for cluster locks.
-record LockResources(Locks locks) {
+final class LockResources {
     private static final int WAIT_SECONDS_MAX = 50;
+
+    private final Locks locks;
+
+    LockResources(Locks locks) {
+        this.locks = locks;
+    }
 
     void list(ApiCall call) throws IOException {
         Clearance sender = call.clearance();

@@ -20,11 +20,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Handles the requests that rename or copy files and directories, and that create or delete directories.
-record PathResources(Node node) {
+final class PathResources {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /// The maximum time that one request spends deleting a directory tree. If the deletion takes longer, the
     /// response asks the client to repeat the request.
     private static final Duration DELETES_FOR = Duration.ofSeconds(5);
+
+    private final Node node;
+
+    PathResources(Node node) {
+        this.node = node;
+    }
 
     private PathEdits edits(ApiCall call) {
         return node.editing().edits().by(call.person().name()).paths();

@@ -22,10 +22,16 @@ import java.util.function.Function;
 
 /// Handles `/v1/placed`, which responds with 204 when all commits up to a log index have been written to this
 /// node's folder. The request can restrict the wait to specific paths.
-record PlacedResource(Node node) {
+final class PlacedResource {
     private static final String UNPLACED = "Lockstep-Unplaced";
     private static final int PATHS_MAX = 100;
     private static final Duration ASK_AGAIN = Duration.ofMillis(50);
+
+    private final Node node;
+
+    PlacedResource(Node node) {
+        this.node = node;
+    }
 
     void placed(ApiCall call) throws IOException, InterruptedException {
         String given = call.path().toString();

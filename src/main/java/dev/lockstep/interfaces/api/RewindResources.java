@@ -31,11 +31,23 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the requests to rewind a directory or the whole folder to an earlier point in time.
-record RewindResources(Rewinder rewinder, FirstImport firstImport, Changes changes, ClusterOverview overview) {
+final class RewindResources {
     private static final int INSUFFICIENT_STORAGE = 507;
     /// A special value of the request field `to`. It selects the point in time just before the directory was
     /// deleted. A rewind with this value restores only deleted entries.
     private static final String DELETION = "deletion";
+
+    private final Rewinder rewinder;
+    private final FirstImport firstImport;
+    private final Changes changes;
+    private final ClusterOverview overview;
+
+    RewindResources(Rewinder rewinder, FirstImport firstImport, Changes changes, ClusterOverview overview) {
+        this.rewinder = rewinder;
+        this.firstImport = firstImport;
+        this.changes = changes;
+        this.overview = overview;
+    }
 
     /// Responds with a preview of the rewind, or performs the rewind and streams the progress as JSON lines.
     void rewind(ApiCall call) throws IOException, InterruptedException {

@@ -14,14 +14,20 @@ import java.util.List;
 
 /// Handles the requests that search for files by a part of their name, and that list deleted files. Both kinds of
 /// request read the local catalog of this node.
-record SearchResources(Node node) {
+final class SearchResources {
     private static final int LIMIT = 50;
     private static final int LIMIT_MAX = 1_000;
+
+    private final Node node;
 
     /// The response of `/v1/deleted`.
     ///
     /// @param index the log index at which the deletions were read
     private record Deleted(long index, List<Deletions.Deletion> deletions) {}
+
+    SearchResources(Node node) {
+        this.node = node;
+    }
 
     void search(ApiCall call) throws IOException, InterruptedException {
         String text = call.parameter("q").orElse("");

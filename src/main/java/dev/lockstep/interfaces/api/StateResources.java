@@ -28,16 +28,32 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the requests for the state of this node and of the cluster.
-record StateResources(
-        Node node,
-        ClusterOverview overview,
-        EventStream events,
-        Trends trends,
-        FolderRegistry board,
-        ServedMirrors mirrors) {
+final class StateResources {
     private static final RelativePath IGNORE_FILE = RelativePath.ROOT.child(Change.Release.RULES_FILE);
 
     private static final int LOCKS_SHOWN = 100;
+
+    private final Node node;
+    private final ClusterOverview overview;
+    private final EventStream events;
+    private final Trends trends;
+    private final FolderRegistry board;
+    private final ServedMirrors mirrors;
+
+    StateResources(
+            Node node,
+            ClusterOverview overview,
+            EventStream events,
+            Trends trends,
+            FolderRegistry board,
+            ServedMirrors mirrors) {
+        this.node = node;
+        this.overview = overview;
+        this.events = events;
+        this.trends = trends;
+        this.board = board;
+        this.mirrors = mirrors;
+    }
 
     void health(ApiCall call) throws IOException {
         call.text(HttpServletResponse.SC_OK, "ok\n");

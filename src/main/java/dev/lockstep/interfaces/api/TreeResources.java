@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles the requests with which a client copies a directory tree: the list of all its entries (`/v1/entries`),
 /// and the content of a file by path and digest (`/v1/contents`).
-record TreeResources(Node node, ServedMirrors mirrors) {
+final class TreeResources {
     static final String IMMUTABLE = "max-age=31536000, immutable";
 
     private static final int PAST_TREE_BYTES = 2 << 20;
@@ -42,6 +42,14 @@ record TreeResources(Node node, ServedMirrors mirrors) {
 
     /// A file is verified before it is sent. From this size on, that work is subject to admission control.
     private static final int LARGE_BYTES = 1 << 20;
+
+    private final Node node;
+    private final ServedMirrors mirrors;
+
+    TreeResources(Node node, ServedMirrors mirrors) {
+        this.node = node;
+        this.mirrors = mirrors;
+    }
 
     /// Sends a content. Its URL always has the same bytes, so the response may be cached indefinitely.
     void content(ApiCall call) throws IOException, InterruptedException {

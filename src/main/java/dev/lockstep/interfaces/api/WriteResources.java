@@ -22,11 +22,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Handles the requests that upload, delete or restore files.
-record WriteResources(Edits edits, Uploads uploads) {
+final class WriteResources {
     private static final int INSUFFICIENT_STORAGE = 507;
     private static final Pattern UPLOAD = Pattern.compile("[A-Za-z0-9-]{16,64}");
     private static final Pattern REST = Pattern.compile("bytes (\\d{1,18})-(\\d{1,18})/(\\d{1,18})");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final Edits edits;
+    private final Uploads uploads;
+
+    WriteResources(Edits edits, Uploads uploads) {
+        this.edits = edits;
+        this.uploads = uploads;
+    }
 
     private Edits edits(ApiCall call) {
         return edits.by(call.person().name());

@@ -11,18 +11,28 @@ import java.util.function.Supplier;
 /// The folder of a node that is joining the cluster. The folder is complete when two conditions are met: the
 /// cluster's files have been written to the folder, and the node has processed the files that the folder
 /// contained before the join.
-///
-/// @param precedence decides whether this node's files or the cluster's files win where they differ
-/// @param caughtUpIndex supplies the commit index at the time the node started; empty until the node has caught
-///     up
-/// @param end records durably that the node has finished joining
-public record JoiningFolder(Precedence precedence, Supplier<OptionalLong> caughtUpIndex, FolderReplica replica, End end)
-        implements Promotion.Newcomer {
+public final class JoiningFolder implements Promotion.Newcomer {
+    private final Precedence precedence;
+    private final Supplier<OptionalLong> caughtUpIndex;
+    private final FolderReplica replica;
+    private final End end;
+
     @FunctionalInterface
     public interface End {
         /// Records durably that the node has finished joining.
         /// @return the rule that applies after the join if this node's files differ from the cluster's files
         Precedence record() throws IOException;
+    }
+
+    /// @param precedence decides whether this node's files or the cluster's files win where they differ
+    /// @param caughtUpIndex supplies the commit index at the time the node started; empty until the node has caught
+    ///     up
+    /// @param end records durably that the node has finished joining
+    public JoiningFolder(Precedence precedence, Supplier<OptionalLong> caughtUpIndex, FolderReplica replica, End end) {
+        this.precedence = precedence;
+        this.caughtUpIndex = caughtUpIndex;
+        this.replica = replica;
+        this.end = end;
     }
 
     /// Returns whether the folder is complete, so that the node may become a voter. The node does not wait for

@@ -15,9 +15,26 @@ import java.util.function.Supplier;
 
 /// Applies the bandwidth limits to the network links between this node and its peers, and reports the state of
 /// these links. Thread-safe.
-public record NodeLinks(
-        NetworkLinks lines, LinkSurvey survey, Members members, Transfer transfer, Supplier<RateLimits> limits) {
+public final class NodeLinks {
     private static final Duration LOST_LATELY = Duration.ofSeconds(45);
+
+    private final NetworkLinks lines;
+    private final LinkSurvey survey;
+    private final Members members;
+    private final Transfer transfer;
+    private final Supplier<RateLimits> limits;
+
+    NodeLinks(NetworkLinks lines, LinkSurvey survey, Members members, Transfer transfer, Supplier<RateLimits> limits) {
+        this.lines = lines;
+        this.survey = survey;
+        this.members = members;
+        this.transfer = transfer;
+        this.limits = limits;
+    }
+
+    public LinkSurvey survey() {
+        return survey;
+    }
 
     /// Creates the links to the peers. Tests set the system property `lockstep.nearNanos` so that all peers are
     /// treated as remote (high-latency).

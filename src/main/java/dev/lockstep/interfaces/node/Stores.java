@@ -18,8 +18,18 @@ import java.util.stream.Stream;
 /// Opens a node's catalog and folder index. If either database is damaged, it is moved aside and rebuilt. The
 /// catalog is rebuilt from the last snapshot and the log. The folder index is rebuilt from the folder and the
 /// catalog.
-record Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<String> tell) {
+final class Stores {
     private static final String ASIDE = ".damaged";
+
+    private final StateDirectory directory;
+    private final boolean isAfterPowerLoss;
+    private final Consumer<String> tell;
+
+    Stores(StateDirectory directory, boolean isAfterPowerLoss, Consumer<String> tell) {
+        this.directory = directory;
+        this.isAfterPowerLoss = isAfterPowerLoss;
+        this.tell = tell;
+    }
 
     /// @throws IOException if opening fails even with a new, empty catalog
     Catalog catalog() throws IOException {

@@ -17,11 +17,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Lets a witness ask the servers which file contents each server stores.
-///
-/// @param questions sends requests to the servers only, not to the witness
-record WitnessedServers(PeerQuestions questions, ContentSearch search, Catalog catalog)
-        implements WitnessStore.Servers {
+final class WitnessedServers implements WitnessStore.Servers {
     private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    private final PeerQuestions questions;
+    private final ContentSearch search;
+    private final Catalog catalog;
+
+    /// @param questions sends requests to the servers only, not to the witness
+    WitnessedServers(PeerQuestions questions, ContentSearch search, Catalog catalog) {
+        this.questions = questions;
+        this.search = search;
+        this.catalog = catalog;
+    }
 
     @Override
     public Set<Digest> everywhere(List<Digest> contents) throws IOException {

@@ -9,12 +9,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Finds the problems that one member reports about itself.
-record MemberFindings(
-        MemberFacts member, ClusterFacts facts, Wire.NodeReport report, String node, List<FindingDraft> found) {
+final class MemberFindings {
     private static final String RESUMES = " Replication resumes automatically within seconds.";
 
+    private final MemberFacts member;
+    private final ClusterFacts facts;
+    private final Wire.NodeReport report;
+    private final String node;
+    private final List<FindingDraft> found = new ArrayList<>();
+
+    private MemberFindings(MemberFacts member, ClusterFacts facts) {
+        this.member = member;
+        this.facts = facts;
+        this.report = member.report();
+        this.node = member.node();
+    }
+
     static List<FindingDraft> of(MemberFacts member, ClusterFacts facts) {
-        MemberFindings all = new MemberFindings(member, facts, member.report(), member.node(), new ArrayList<>());
+        MemberFindings all = new MemberFindings(member, facts);
         all.space();
         all.mounts();
         all.deletions();

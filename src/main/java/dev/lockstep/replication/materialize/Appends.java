@@ -22,6 +22,7 @@ import dev.lockstep.disk.owners.Xattrs;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -38,15 +39,27 @@ import org.jspecify.annotations.Nullable;
 /// `open` calls fail. This node writes with O_APPEND, so it never overwrites the bytes of another program. If a
 /// program overwrites the bytes that this node has appended, that is detected as a conflict: see
 /// [Writer#isOvertaken].
-///
-/// @param leased the combinations of device and file owner for which the kernel has granted a lease before
-record Appends(FolderIndex index, Observation observation, ContentStore contents, Xattrs xattrs, Set<Owner> leased) {
-    record Owner(long device, int user) {}
-
+final class Appends {
     /// The maximum number of bytes to append to an empty file. An empty file may be only a placeholder for a file
     /// that programs must never see half written. The limit is one memory page, because a larger write does not
     /// become visible atomically.
     private static final int FIRST_BYTES_MAX = 4096;
+
+    private final FolderIndex index;
+    private final Observation observation;
+    private final ContentStore contents;
+    private final Xattrs xattrs;
+    /// The combinations of device and file owner for which the kernel has granted a lease before.
+    private final Set<Owner> leased = new HashSet<>();
+
+    record Owner(long device, int user) {}
+
+    Appends(FolderIndex index, Observation observation, ContentStore contents, Xattrs xattrs) {
+        this.index = index;
+        this.observation = observation;
+        this.contents = contents;
+        this.xattrs = xattrs;
+    }
 
     /// Appends the next part of a revision to the file.
     ///

@@ -37,17 +37,18 @@ import org.jspecify.annotations.Nullable;
 /// Runs or delays the steps that affect a live SQLite database. An open database is never renamed or replaced. A
 /// closed one gets a new image in place, and has its companions folded in before any other step. Only the control
 /// loop uses this class.
-public record DatabaseSteps(
-        ObservedFolder folder,
-        LiveDatabases live,
-        ContentStore contents,
-        UndoneFiles undone,
-        Background background,
-        Decisions decisions,
-        Map<Inode, IOException> errors) {
+public final class DatabaseSteps {
     private static final String OPEN = "a program has this database open, so its copy on this server is out of date";
     private static final String FORKED =
             "another server has written to this database too, so the transactions from this server go to a conflict copy";
+
+    private final ObservedFolder folder;
+    private final LiveDatabases live;
+    private final ContentStore contents;
+    private final UndoneFiles undone;
+    private final Background background;
+    private final Decisions decisions;
+    private final Map<Inode, IOException> errors;
 
     /// What the steps need from the catalog and the control loop.
     ///
@@ -55,6 +56,23 @@ public record DatabaseSteps(
     /// @param isKept tells whether a fork must not be overwritten yet
     /// @param ended receives the record of a database after a worker has changed it
     public record Decisions(Predicate<Entry> isImage, BiPredicate<Item, Entry> isKept, Consumer<IndexRecord> ended) {}
+
+    public DatabaseSteps(
+            ObservedFolder folder,
+            LiveDatabases live,
+            ContentStore contents,
+            UndoneFiles undone,
+            Background background,
+            Decisions decisions,
+            Map<Inode, IOException> errors) {
+        this.folder = folder;
+        this.live = live;
+        this.contents = contents;
+        this.undone = undone;
+        this.background = background;
+        this.decisions = decisions;
+        this.errors = errors;
+    }
 
     /// @return null if the step has to run as for any other file
     @Nullable

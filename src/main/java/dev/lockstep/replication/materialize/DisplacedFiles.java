@@ -18,13 +18,32 @@ import org.slf4j.LoggerFactory;
 
 /// Disposes of files that this node has moved out of the folder. An old revision is moved to the history, and a
 /// file with a user's changes is returned to the folder. Only the control loop uses this class.
-///
-/// @param beside the staging directory from which files can be renamed into the history; files in other
-///     directories have to be copied
-/// @param workers the threads that copy large files
-public record DisplacedFiles(FolderRoot folder, Location beside, ContentStore contents, Executor workers) {
+public final class DisplacedFiles {
     private static final int NAMES_MAX = 1000;
     private static final Logger log = LoggerFactory.getLogger(DisplacedFiles.class);
+
+    private final FolderRoot folder;
+    private final Location beside;
+    private final ContentStore contents;
+    private final Executor workers;
+
+    /// @param beside the staging directory from which files can be renamed into the history; files in other
+    ///     directories have to be copied
+    /// @param workers the threads that copy large files
+    public DisplacedFiles(FolderRoot folder, Location beside, ContentStore contents, Executor workers) {
+        this.folder = folder;
+        this.beside = beside;
+        this.contents = contents;
+        this.workers = workers;
+    }
+
+    Location beside() {
+        return beside;
+    }
+
+    ContentStore contents() {
+        return contents;
+    }
 
     /// Moves a user's file back to its path in the folder. If that fails, the file gets a name that starts with
     /// `recovered-`.

@@ -14,7 +14,19 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves a [DiskName] to its current path in the folder.
-public record Locations(Disk disk, FolderRoot folder) {
+public final class Locations {
+    private final Disk disk;
+    private final FolderRoot folder;
+
+    public Locations(Disk disk, FolderRoot folder) {
+        this.disk = disk;
+        this.folder = folder;
+    }
+
+    public FolderRoot folder() {
+        return folder;
+    }
+
     /// Returns the location of the name, or null if a directory above it is missing.
     public @Nullable Location of(DiskName diskName) {
         RelativePath path = path(diskName);

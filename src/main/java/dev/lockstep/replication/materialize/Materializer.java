@@ -25,7 +25,6 @@ import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,7 +93,7 @@ public final class Materializer {
         this.locations = locations;
         this.staging = staging;
         this.takenOut = doubtful.takenOut();
-        this.appends = new Appends(index, observation, takenOut.contents(), owners.xattrs(), new HashSet<>());
+        this.appends = new Appends(index, observation, takenOut.contents(), owners.xattrs());
         this.removals = new Removals(folder, staging, doubtful, ignored);
         this.removedTrees = new RemovedTrees(folder, locations, staging, removals, takenOut);
         this.created = new NewEntries(folder, locations, staging, ignored, databases);

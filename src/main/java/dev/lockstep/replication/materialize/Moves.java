@@ -33,14 +33,27 @@ import java.util.function.Function;
 ///    entry by its id and contains no content. A whole directory therefore moves with one change, and a
 ///    concurrent edit applies to the moved file. The catalog's `Rules` resolve conflicts.
 /// 3. On the other nodes, `Arrangement` orders the renames so that each target name is either free or exchanged.
-///
-/// @param place creates the file of an entry; used when an entry moves to another file system
-record Moves(
-        FolderIndex index,
-        Observation observation,
-        Locations locations,
-        Staging staging,
-        Function<Step.Create, StepResult> place) {
+final class Moves {
+    private final FolderIndex index;
+    private final Observation observation;
+    private final Locations locations;
+    private final Staging staging;
+    private final Function<Step.Create, StepResult> place;
+
+    /// @param place creates the file of an entry; used when an entry moves to another file system
+    Moves(
+            FolderIndex index,
+            Observation observation,
+            Locations locations,
+            Staging staging,
+            Function<Step.Create, StepResult> place) {
+        this.index = index;
+        this.observation = observation;
+        this.locations = locations;
+        this.staging = staging;
+        this.place = place;
+    }
+
     StepResult setAside(Item item, Inode directory, Location at) throws IOException {
         IndexRecord record = index.record(item.inode());
         return record == null

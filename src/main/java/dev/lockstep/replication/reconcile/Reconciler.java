@@ -17,7 +17,6 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.Writer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -181,8 +180,7 @@ public final class Reconciler {
     /// @param known a cache of catalog entries; the plan adds the entries that it reads
     public static Plan plan(Catalog.View catalog, Map<EntryId, Optional<Entry>> known, Folder folder, Scope scope) {
         DirtySet dirty = scope.dirty();
-        Trees trees = new Trees(
-                catalog, known, folder.index(), folder.disk(), folder.undecided(), folder.generated(), new HashMap<>());
+        Trees trees = new Trees(catalog, known, folder.index(), folder.disk(), folder.undecided(), folder.generated());
         Reconciler reconciler =
                 new Reconciler(trees, new Arrivals(trees, scope, folder.placement()::isOpen, folder.path()), folder);
         reconciler.due.addAll(scope.due());

@@ -19,7 +19,13 @@ import java.util.Set;
 ///
 /// The new file may already have a catalog entry of its own, because it was replicated under its temporary name.
 /// In that case the two files exchange their entries.
-record SavedOver(Trees trees) {
+final class SavedOver {
+    private final Trees trees;
+
+    SavedOver(Trees trees) {
+        this.trees = trees;
+    }
+
     /// Returns a [Step.Rebase] for each of the given files that has replaced an indexed file. Returns nothing
     /// until the scan has seen all renames, because the old file may only have been moved.
     List<Step> steps(Set<Inode> files) {

@@ -13,6 +13,7 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.sqlite.CompanionFile;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,18 +23,49 @@ import org.jspecify.annotations.Nullable;
 
 /// Combines the three trees of a merge (catalog, folder index and disk), and answers the queries of one
 /// reconciliation plan.
-///
-/// @param entries a cache of the catalog's entries
-/// @param undecided the files that have a pending proposal; a plan has no steps for them
-/// @param paths a cache of the results of [#above], by directory
-record Trees(
-        Catalog.View catalog,
-        Map<EntryId, Optional<Entry>> entries,
-        FolderIndex index,
-        Disk disk,
-        ProposedFiles undecided,
-        GeneratedFiles generated,
-        Map<Inode, SequencedSet<Inode>> paths) {
+final class Trees {
+    private final Catalog.View catalog;
+    private final Map<EntryId, Optional<Entry>> entries;
+    private final FolderIndex index;
+    private final Disk disk;
+    private final ProposedFiles undecided;
+    private final GeneratedFiles generated;
+    /// A cache of the results of [#above], by directory.
+    private final Map<Inode, SequencedSet<Inode>> paths = new HashMap<>();
+
+    /// @param entries a cache of the catalog's entries
+    /// @param undecided the files that have a pending proposal; a plan has no steps for them
+    Trees(
+            Catalog.View catalog,
+            Map<EntryId, Optional<Entry>> entries,
+            FolderIndex index,
+            Disk disk,
+            ProposedFiles undecided,
+            GeneratedFiles generated) {
+        this.catalog = catalog;
+        this.entries = entries;
+        this.index = index;
+        this.disk = disk;
+        this.undecided = undecided;
+        this.generated = generated;
+    }
+
+    Catalog.View catalog() {
+        return catalog;
+    }
+
+    FolderIndex index() {
+        return index;
+    }
+
+    Disk disk() {
+        return disk;
+    }
+
+    ProposedFiles undecided() {
+        return undecided;
+    }
+
     @Nullable
     Entry entry(EntryId id) {
         return entries.computeIfAbsent(id, one -> Optional.ofNullable(catalog.entry(one)))

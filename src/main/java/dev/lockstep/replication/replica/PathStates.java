@@ -30,9 +30,31 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Describes the state of a path's pending change, for `lockstep status PATH`. Only the control loop uses this class.
-record PathStates(FolderTrees trees, Scans scans, SubtreeFiles files, PlacementProblems problems, InstantSource clock) {
+final class PathStates {
     /// The maximum number of pending paths that are examined for one directory.
     private static final int EXAMINED_MAX = 100;
+
+    private final FolderTrees trees;
+    private final Scans scans;
+    private final SubtreeFiles files;
+    private final PlacementProblems problems;
+    private final InstantSource clock;
+
+    PathStates(FolderTrees trees, Scans scans, SubtreeFiles files, PlacementProblems problems, InstantSource clock) {
+        this.trees = trees;
+        this.scans = scans;
+        this.files = files;
+        this.problems = problems;
+        this.clock = clock;
+    }
+
+    FolderTrees trees() {
+        return trees;
+    }
+
+    Scans scans() {
+        return scans;
+    }
 
     PathState of(RelativePath path) {
         Optional<Entry> entry = trees.catalog().find(path);

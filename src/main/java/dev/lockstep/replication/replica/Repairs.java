@@ -13,10 +13,24 @@ import java.util.List;
 
 /// Repair actions on a folder. They are requested by an administrator, or by a check that has found damage.
 /// Thread-safe: each action is handed over to the control loop.
-public record Repairs(FolderTrees trees, Scans scans, Rescans rescans, OlderDisks older, Background background) {
+public final class Repairs {
     /// The maximum number of duplicate index records that one call of [#compareAgain] removes. A later call
     /// removes the rest.
     private static final int SURPLUS_MAX = 8192;
+
+    private final FolderTrees trees;
+    private final Scans scans;
+    private final Rescans rescans;
+    private final OlderDisks older;
+    private final Background background;
+
+    Repairs(FolderTrees trees, Scans scans, Rescans rescans, OlderDisks older, Background background) {
+        this.trees = trees;
+        this.scans = scans;
+        this.rescans = rescans;
+        this.older = older;
+        this.background = background;
+    }
 
     /// Restores a file whose content was corrupted on disk.
     ///

@@ -25,7 +25,29 @@ import org.jspecify.annotations.Nullable;
 /// Finds the pending changes in a [Subtree]: local changes that are not committed, and commits that are not
 /// written to the folder. A file that is renamed into or out of a subtree counts as part of that subtree. Only
 /// the control loop uses this class.
-record SubtreeFiles(Catalog catalog, FolderIndex index, Observation observation, Locations locations, Backlog backlog) {
+final class SubtreeFiles {
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final Observation observation;
+    private final Locations locations;
+    private final Backlog backlog;
+
+    SubtreeFiles(Catalog catalog, FolderIndex index, Observation observation, Locations locations, Backlog backlog) {
+        this.catalog = catalog;
+        this.index = index;
+        this.observation = observation;
+        this.locations = locations;
+        this.backlog = backlog;
+    }
+
+    Observation observation() {
+        return observation;
+    }
+
+    Backlog backlog() {
+        return backlog;
+    }
+
     /// Returns the files in the subtree that have an uncommitted local change.
     Set<Inode> changed(Subtree subtree) {
         Set<Inode> files = new HashSet<>(observation.differing());

@@ -7,19 +7,38 @@ import dev.lockstep.replication.scan.DirtyPaths.Use;
 import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
 import dev.lockstep.replication.scan.compare.LargeReads;
 import dev.lockstep.replication.scan.compare.ScanResult;
+import dev.lockstep.replication.scan.observed.ObservedFolder;
 import org.jspecify.annotations.Nullable;
 
 /// Decides, from the result of scanning a path, whether the path is scanned again and whether it is reported as a
 /// problem.
-record FollowUps(
-        FolderRoot root,
-        DirtyPaths dirty,
-        GrowingFiles growing,
-        MissingFiles missing,
-        Listings listings,
-        ChangingFiles changing) {
+final class FollowUps {
     private static final long UNSETTLED_RETRY_NANOS = 20_000_000;
     private static final long UNREADABLE_RETRY_NANOS = 5_000_000_000L;
+
+    private final FolderRoot root;
+    private final DirtyPaths dirty;
+    private final GrowingFiles growing;
+    private final MissingFiles missing;
+    private final Listings listings;
+    private final ChangingFiles changing;
+
+    FollowUps(ObservedFolder folder, DirtyPaths dirty, MissingFiles missing, Listings listings) {
+        this.root = folder.root();
+        this.dirty = dirty;
+        this.growing = new GrowingFiles(folder);
+        this.missing = missing;
+        this.listings = listings;
+        this.changing = new ChangingFiles(folder);
+    }
+
+    GrowingFiles growing() {
+        return growing;
+    }
+
+    ChangingFiles changing() {
+        return changing;
+    }
 
     /// Acts on the result of scanning one path: schedules another scan if necessary, and updates the reported
     /// problems.

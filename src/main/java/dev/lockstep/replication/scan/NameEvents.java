@@ -144,7 +144,13 @@ public final class NameEvents {
 
     /// The observed folder as a tree of names. It includes missing files, because their deletions still have to
     /// be ordered.
-    private record ObservedNames(ObservedFolder folder) implements OrderedDirectories.Names<Inode> {
+    private static final class ObservedNames implements OrderedDirectories.Names<Inode> {
+        private final ObservedFolder folder;
+
+        ObservedNames(ObservedFolder folder) {
+            this.folder = folder;
+        }
+
         @Override
         public Inode root() {
             return Inode.ROOT;

@@ -156,8 +156,7 @@ public final class Scans {
         this.clock = clock;
         this.listings = new Listings(scanner.lister(), walk, background, events.listed(), renames::visited);
         this.missing = new MissingFiles(folder, events, walk, clock, this::take);
-        this.followUps = new FollowUps(
-                folder.root(), dirty, new GrowingFiles(folder), missing, listings, new ChangingFiles(folder));
+        this.followUps = new FollowUps(folder, dirty, missing, listings);
     }
 
     // --- hints ---

@@ -20,11 +20,16 @@ import java.util.function.Function;
 
 /// Asks several nodes in parallel a yes-or-no question about file contents, such as whether they store each
 /// content. All methods block.
-///
-/// @param link sends the requests; if this node is among the nodes that are asked, the link must also accept
-///     requests to this node
-record ContentQuestions(PeerLink link) {
+final class ContentQuestions {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final PeerLink link;
+
+    /// @param link sends the requests; if this node is among the nodes that are asked, the link must also accept
+    ///     requests to this node
+    ContentQuestions(PeerLink link) {
+        this.link = link;
+    }
 
     /// Returns the nodes that respond. As a ping, this method sends a question about zero files, because every
     /// version of Lockstep supports that request.

@@ -26,18 +26,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the content of a file on any node of the cluster. The methods block, so call them on virtual threads.
-///
-/// @param others all other members, including readers
-/// @param undoers see [#including]
-public record ContentSearch(
-        NodeId self,
-
-        Supplier<List<NodeId>> others,
-        Set<NodeId> undoers,
-        PeerLink link,
-        ContentStore store,
-        Transfer transfer,
-        Semaphore receiving) {
+public final class ContentSearch {
     /// How long to wait for the reply of a reader (a non-voting node). The timeout is short, because a reader may
     /// be offline for weeks.
     private static final Duration READER_TIMEOUT = Duration.ofSeconds(1);
@@ -50,10 +39,41 @@ public record ContentSearch(
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
 
+    private final NodeId self;
+    private final Supplier<List<NodeId>> others;
+    private final Set<NodeId> undoers;
+    private final PeerLink link;
+    private final ContentStore store;
+    private final Transfer transfer;
+    private final Semaphore receiving;
+
     /// @param others all other members, including readers
     public ContentSearch(
             NodeId self, Supplier<List<NodeId>> others, PeerLink link, ContentStore store, Transfer transfer) {
         this(self, others, Set.of(), link, store, transfer, new Semaphore(RECEIVING_MAX));
+    }
+
+    /// @param others all other members, including readers
+    /// @param undoers see [#including]
+    private ContentSearch(
+            NodeId self,
+            Supplier<List<NodeId>> others,
+            Set<NodeId> undoers,
+            PeerLink link,
+            ContentStore store,
+            Transfer transfer,
+            Semaphore receiving) {
+        this.self = self;
+        this.others = others;
+        this.undoers = undoers;
+        this.link = link;
+        this.store = store;
+        this.transfer = transfer;
+        this.receiving = receiving;
+    }
+
+    public Transfer transfer() {
+        return transfer;
     }
 
     /// Returns a search that can find reverted local changes. In addition to the voters, the search asks the

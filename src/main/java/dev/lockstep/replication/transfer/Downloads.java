@@ -35,18 +35,39 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Only the bytes that this node lacks are fetched. To that end, this class resumes partial downloads, appends to
 /// files that have only grown, and reuses chunks through [DeltaFetch].
-///
-/// @param underWay the file contents that are being received. This map is shared with the [BatchReceiver], so
-///     that the same content is never received twice at the same time.
-/// @param receiving the progress of the downloads that are large or have already taken more than a second
-record Downloads(
-        Transfer.Reach reach,
-        ContentStore store,
-        SourceChoice sources,
-        Pulls pulls,
-        Executor workers,
-        Map<Digest, CompletableFuture<Void>> underWay,
-        Map<Digest, Receiving> receiving) {
+final class Downloads {
+    private final Transfer.Reach reach;
+    private final ContentStore store;
+    private final SourceChoice sources;
+    private final Pulls pulls;
+    private final Executor workers;
+    private final Map<Digest, CompletableFuture<Void>> underWay;
+    private final Map<Digest, Receiving> receiving;
+
+    /// @param underWay the file contents that are being received. This map is shared with the [BatchReceiver], so
+    ///     that the same content is never received twice at the same time.
+    /// @param receiving the progress of the downloads that are large or have already taken more than a second
+    Downloads(
+            Transfer.Reach reach,
+            ContentStore store,
+            SourceChoice sources,
+            Pulls pulls,
+            Executor workers,
+            Map<Digest, CompletableFuture<Void>> underWay,
+            Map<Digest, Receiving> receiving) {
+        this.reach = reach;
+        this.store = store;
+        this.sources = sources;
+        this.pulls = pulls;
+        this.workers = workers;
+        this.underWay = underWay;
+        this.receiving = receiving;
+    }
+
+    Map<Digest, Receiving> receiving() {
+        return receiving;
+    }
+
     /// Fetches a file content, and returns a future that completes once the content is stored durably in the
     /// staging directory.
     CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path, List<NodeId> holders) {

@@ -22,18 +22,35 @@ import java.util.function.Supplier;
 /// Chooses the peers from which the content of a file is fetched. Low-latency peers are preferred to high-latency
 /// peers, and fast peers to slow peers. If several nodes are at the same site, only one of them fetches the file
 /// over the WAN, and the others fetch it from that node. Thread-safe; the methods block.
-///
-/// @param voters all voters, including this node if it is a voter
-/// @param readers all readers, including this node if it is a reader
-record SourceChoice(
-        NodeId self,
-        Supplier<List<NodeId>> voters,
-        Supplier<Optional<NodeId>> witness,
-        Supplier<List<NodeId>> readers,
-        PeerLink link,
-        NetworkLinks lines,
-        SendPermits permits) {
+final class SourceChoice {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
+
+    private final NodeId self;
+    private final Supplier<List<NodeId>> voters;
+    private final Supplier<Optional<NodeId>> witness;
+    private final Supplier<List<NodeId>> readers;
+    private final PeerLink link;
+    private final NetworkLinks lines;
+    private final SendPermits permits;
+
+    /// @param voters all voters, including this node if it is a voter
+    /// @param readers all readers, including this node if it is a reader
+    SourceChoice(
+            NodeId self,
+            Supplier<List<NodeId>> voters,
+            Supplier<Optional<NodeId>> witness,
+            Supplier<List<NodeId>> readers,
+            PeerLink link,
+            NetworkLinks lines,
+            SendPermits permits) {
+        this.self = self;
+        this.voters = voters;
+        this.witness = witness;
+        this.readers = readers;
+        this.link = link;
+        this.lines = lines;
+        this.permits = permits;
+    }
 
     /// Returns the given nodes except this node, with the best source first.
     List<NodeId> ranked(List<NodeId> nodes) {

@@ -14,10 +14,21 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /// A request that asks a peer to fetch the content of a file and to store it durably.
-///
-/// @param origin a node that has the content
-record StageCall(PeerLink link, Content.File content, Optional<RelativePath> path, NodeId origin) {
+final class StageCall {
     private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
+
+    private final PeerLink link;
+    private final Content.File content;
+    private final Optional<RelativePath> path;
+    private final NodeId origin;
+
+    /// @param origin a node that has the content
+    StageCall(PeerLink link, Content.File content, Optional<RelativePath> path, NodeId origin) {
+        this.link = link;
+        this.content = content;
+        this.path = path;
+        this.origin = origin;
+    }
 
     /// Repeats the request until the content is durable on the peer, or until the request fails.
     ///

@@ -19,9 +19,17 @@ import org.apache.ratis.util.Timestamp;
 ///
 /// Ratis 3.3.0 reads its timeouts only once, so this class postpones the moments from which they count. It is
 /// thread-safe, and takes no Ratis lock.
-record AdaptiveElectionTimeout(RaftServer.Division division, EntrySenders senders) {
+final class AdaptiveElectionTimeout {
     private static final Duration QUEUE = Duration.ofSeconds(2);
     private static final int ROUND_TRIPS = 6;
+
+    private final RaftServer.Division division;
+    private final EntrySenders senders;
+
+    AdaptiveElectionTimeout(RaftServer.Division division, EntrySenders senders) {
+        this.division = division;
+        this.senders = senders;
+    }
 
     /// Called on a follower after it has handled a message from its leader.
     void heardFrom(RaftPeerId leader) {

@@ -34,9 +34,8 @@ public final class GrpcWithOwnSenders implements RpcType {
         ConfirmedEntries confirmed = parameters.getNonNull(CONFIRMED, ConfirmedEntries.class);
         EntrySenders senders = parameters.getNonNull(SENDERS, EntrySenders.class);
         return new GrpcFactory(parameters) {
-            /// Ratis sometimes creates two senders for one follower, and only the first may be an [IdleSender].
-            /// For each follower, this map remembers the leadership (`LeaderState`) in which the first sender was
-            /// created.
+            // Ratis sometimes creates two senders for one follower, and only the first may be an IdleSender. For
+            // each follower, this map remembers the leadership in which the first sender was created.
             private final Map<RaftPeerId, LeaderState> idle = new ConcurrentHashMap<>();
 
             @Override

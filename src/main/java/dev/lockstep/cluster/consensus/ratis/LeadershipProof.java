@@ -21,9 +21,20 @@ import org.apache.ratis.server.RaftServer;
 /// could return stale data.
 ///
 /// Thread-safe.
-///
-/// @param method the name of the call that asks for the term
-record LeadershipProof(PeerCalls calls, RaftServer.Division division, String method, Duration timeout) {
+final class LeadershipProof {
+    private final PeerCalls calls;
+    private final RaftServer.Division division;
+    private final String method;
+    private final Duration timeout;
+
+    /// @param method the name of the call that asks for the term
+    LeadershipProof(PeerCalls calls, RaftServer.Division division, String method, Duration timeout) {
+        this.calls = calls;
+        this.division = division;
+        this.method = method;
+        this.timeout = timeout;
+    }
+
     /// Answers a leader that is checking its leadership. The answer is this node's current Raft term, encoded in
     /// eight bytes.
     Bytes answer() {

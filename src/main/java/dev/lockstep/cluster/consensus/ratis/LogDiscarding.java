@@ -17,12 +17,21 @@ import org.apache.ratis.server.storage.RaftStorageDirectory;
 /// segment, take a snapshot after it, and purge the log.
 ///
 /// Only one thread may use this class.
-///
-/// @param appendNothing makes the leader append an empty log entry. This is needed because a snapshot starts or
-///     finishes only when a log entry is applied
-record LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, Runnable appendNothing) {
+final class LogDiscarding {
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-(\\d+))?");
     private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.\\d+_(\\d+)(?:\\.md5)?");
+
+    private final RaftServer.Division division;
+    private final CatalogStateMachine machine;
+    private final Runnable appendNothing;
+
+    /// @param appendNothing makes the leader append an empty log entry. This is needed because a snapshot starts or
+    ///     finishes only when a log entry is applied
+    LogDiscarding(RaftServer.Division division, CatalogStateMachine machine, Runnable appendNothing) {
+        this.division = division;
+        this.machine = machine;
+        this.appendNothing = appendNothing;
+    }
 
     /// Performs the next of the three deletion steps (see
     /// [dev.lockstep.cluster.consensus.Consensus#discardUpTo]). The files on disk alone determine which step is

@@ -28,20 +28,37 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the membership or transfers the leadership. This class runs on the leader. Thread-safe.
-///
-/// @param writeNothing appends an empty entry to the log
-record MemberChanges(
-        RaftServer server,
-        RaftServer.Division division,
-        EntrySenders senders,
-        ScheduledExecutorService timer,
-        ClientId client,
-        AtomicLong calls,
-        Runnable writeNothing) {
+final class MemberChanges {
     private static final long FEED_MILLIS = 100;
     private static final long SILENT_MILLIS = 5_000;
     private static final long LOST_MILLIS = 30_000;
     private static final String LEAVING = "the leader is leaving the cluster: repeat the command";
+
+    private final RaftServer server;
+    private final RaftServer.Division division;
+    private final EntrySenders senders;
+    private final ScheduledExecutorService timer;
+    private final ClientId client;
+    private final AtomicLong calls;
+    private final Runnable writeNothing;
+
+    /// @param writeNothing appends an empty entry to the log
+    MemberChanges(
+            RaftServer server,
+            RaftServer.Division division,
+            EntrySenders senders,
+            ScheduledExecutorService timer,
+            ClientId client,
+            AtomicLong calls,
+            Runnable writeNothing) {
+        this.server = server;
+        this.division = division;
+        this.senders = senders;
+        this.timer = timer;
+        this.client = client;
+        this.calls = calls;
+        this.writeNothing = writeNothing;
+    }
 
     CompletableFuture<Long> change(MemberChange change) {
         if (isLeaving()) {

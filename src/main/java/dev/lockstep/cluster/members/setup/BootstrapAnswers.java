@@ -15,10 +15,21 @@ import java.util.Optional;
 
 /// Answers, on a member, the calls of other machines that are looking for their cluster (see [Bootstrap]). Any
 /// machine that knows the shared secret receives an invitation. Thread-safe.
-///
-/// @param self this member, with its current address
-public record BootstrapAnswers(Member self, Identity identity, Members members, Departure.Survey survey) {
+public final class BootstrapAnswers {
     public static final String PREFIX = SecretCalls.PREFIX;
+
+    private final Member self;
+    private final Identity identity;
+    private final Members members;
+    private final Departure.Survey survey;
+
+    /// @param self this member, with its current address
+    public BootstrapAnswers(Member self, Identity identity, Members members, Departure.Survey survey) {
+        this.self = self;
+        this.identity = identity;
+        this.members = members;
+        this.survey = survey;
+    }
 
     public PeerCalls.Service service(Optional<Secret> secret, PeerCalls calls) {
         return secret.map(known -> new SecretCalls(self.store(), known, calls).serving(this::answer))

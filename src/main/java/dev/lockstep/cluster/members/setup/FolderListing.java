@@ -16,10 +16,16 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /// Lists the files, directories and symlinks in a folder, without writing anything to disk.
-record FolderListing(FolderRoot folder) {
+final class FolderListing {
+    private final FolderRoot folder;
+
     @FunctionalInterface
     interface Taker {
         void take(RelativePath path, Wire.Content content) throws IOException, InterruptedException;
+    }
+
+    FolderListing(FolderRoot folder) {
+        this.folder = folder;
     }
 
     /// Passes every entry to `taker`. A directory is passed before its contents. FIFOs, sockets, devices and the

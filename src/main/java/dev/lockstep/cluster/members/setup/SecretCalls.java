@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /// Calls between machines that know the same [Secret], whether or not they are members. Both the request and the
 /// answer carry a proof of the secret. Thread-safe.
-record SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
+final class SecretCalls {
     static final String PREFIX = JoinAnswers.PREFIX + "up.";
     /// The call that asks the node at an address for its key. This is the only call without a proof of the shared
     /// secret. The proof in the next call confirms that the key is genuine.
@@ -30,10 +30,20 @@ record SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
     /// This timeout is long, because the first TLS handshake of a new process takes seconds on a busy machine.
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    private final StoreId self;
+    private final Secret secret;
+    private final PeerCalls calls;
+
     /// Answers callers that have proved their knowledge of the shared secret.
     @FunctionalInterface
     interface Answers {
         Bytes answer(StoreId caller, String method, Bytes request) throws IOException, InterruptedException;
+    }
+
+    SecretCalls(StoreId self, Secret secret, PeerCalls calls) {
+        this.self = self;
+        this.secret = secret;
+        this.calls = calls;
     }
 
     /// Asks the node that listens at an address for its key, and returns that node as a call target.

@@ -9,7 +9,15 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// The content of a file that is stored in two parts: an earlier revision (`base`), and the bytes that were
 /// appended to that revision (`added`).
-public record JoinedContent(OpenContent base, OpenContent added) implements OpenContent {
+public final class JoinedContent implements OpenContent {
+    private final OpenContent base;
+    private final OpenContent added;
+
+    public JoinedContent(OpenContent base, OpenContent added) {
+        this.base = base;
+        this.added = added;
+    }
+
     @Override
     public long sizeBytes() {
         return base.sizeBytes() + added.sizeBytes();

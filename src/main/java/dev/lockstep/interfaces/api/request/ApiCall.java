@@ -21,19 +21,44 @@ import tools.jackson.databind.json.JsonMapper;
 /// One API request that has passed authorization, together with its response. Every JSON response is sent through
 /// this class, which hides restricted fields from guests (unprivileged local users). Only the thread of the
 /// request uses this object.
-///
-/// @param body the JSON body of a POST request, or an empty object for other methods
-public record ApiCall(
-        HttpServletRequest request,
-        HttpServletResponse response,
-        Authorizer.Pass pass,
-        AdmissionControl.Share load,
-        JsonNode body) {
+public final class ApiCall {
     public static final String INDEX = "Lockstep-Index";
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
     private static final long TIMEOUT_MILLIS_MAX = 3_600_000;
     private static final long TIMEOUT_MILLIS_DEFAULT = 30_000;
+
+    private final HttpServletRequest request;
+    private final HttpServletResponse response;
+    private final Authorizer.Pass pass;
+    private final AdmissionControl.Share load;
+    private final JsonNode body;
+
+    /// @param body the JSON body of a POST request, or an empty object for other methods
+    public ApiCall(
+            HttpServletRequest request,
+            HttpServletResponse response,
+            Authorizer.Pass pass,
+            AdmissionControl.Share load,
+            JsonNode body) {
+        this.request = request;
+        this.response = response;
+        this.pass = pass;
+        this.load = load;
+        this.body = body;
+    }
+
+    public HttpServletRequest request() {
+        return request;
+    }
+
+    public HttpServletResponse response() {
+        return response;
+    }
+
+    public AdmissionControl.Share load() {
+        return load;
+    }
 
     // --- the request ---
 

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///    members of the group `lockstep` may do everything. All other users are guests: [Clearance] limits them to
 ///    the files that the file permissions allow, and [Fields] filters their responses. A request that is
 ///    forwarded by a proxy running as root needs a credential.
-public record Authorizer(Node node, Access access, Callers callers) {
+public final class Authorizer {
     public static final String SIGN_IN = "/login";
 
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
@@ -41,6 +41,10 @@ public record Authorizer(Node node, Access access, Callers callers) {
 
     /// Headers that proxies add to the requests that they forward.
     private static final List<String> PROXIES = List.of("Forwarded", "Via", "X-Forwarded-For");
+
+    private final Node node;
+    private final Access access;
+    private final Callers callers;
 
     public sealed interface Decision {}
 
@@ -54,6 +58,12 @@ public record Authorizer(Node node, Access access, Callers callers) {
     ///
     /// @param status the HTTP status of the response
     public record Refusal(int status, String reason) implements Decision {}
+
+    public Authorizer(Node node, Access access, Callers callers) {
+        this.node = node;
+        this.access = access;
+        this.callers = callers;
+    }
 
     public Decision decide(HttpServletRequest request, Route route) throws IOException, InterruptedException {
         String host = request.getHeader("Host");

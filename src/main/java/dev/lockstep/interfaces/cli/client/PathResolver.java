@@ -93,7 +93,7 @@ public final class PathResolver {
         }
         NodeStatus status = client.status();
         NodeFolder folder = new NodeFolder(Path.of(status.folder()), status.node(), client);
-        String inside = inside(here, marked, folder.root());
+        String inside = inside(here, marked, folder.root);
         if (top == null || (isFromHere && !isFromTop) || (use == Use.LOCK && inside != null)) {
             if (inside == null) {
                 throw folder.outside(typed);
@@ -107,7 +107,17 @@ public final class PathResolver {
     }
 
     /// The folder of the node that receives the command. All paths are relative to its root.
-    private record NodeFolder(Path root, String node, ApiClient client) {
+    private static final class NodeFolder {
+        private final Path root;
+        private final String node;
+        private final ApiClient client;
+
+        NodeFolder(Path root, String node, ApiClient client) {
+            this.root = root;
+            this.node = node;
+            this.client = client;
+        }
+
         Outside outside(Object path) {
             return new Outside(path + " is not in the folder of " + node + ", " + root);
         }

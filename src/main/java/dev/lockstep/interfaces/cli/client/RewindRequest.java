@@ -19,15 +19,32 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /// Asks a node for a preview of a rewind, and then asks the node to perform that rewind. A rewind reverts files
 /// to their state at an earlier point in time.
-///
-/// @param path the percent-encoded path to rewind
-/// @param to the point in time to revert to: a log index, an ISO 8601 time, or `deletion` for the state before
-///     the path was deleted
-/// @param node the node whose changes are reverted, or an empty string for all nodes
-public record RewindRequest(ApiClient client, String path, String to, String node, boolean isKeepingNew) {
+public final class RewindRequest {
     private static final Duration PLAN_TIMEOUT = Duration.ofHours(6);
     private static final Duration PLACING_MAX = Duration.ofSeconds(30);
     private static final int LEFT_SHOWN = 20;
+
+    private final ApiClient client;
+    private final String path;
+    private final String to;
+    private final String node;
+    private final boolean isKeepingNew;
+
+    /// @param path the percent-encoded path to rewind
+    /// @param to the point in time to revert to: a log index, an ISO 8601 time, or `deletion` for the state before
+    ///     the path was deleted
+    /// @param node the node whose changes are reverted, or an empty string for all nodes
+    public RewindRequest(ApiClient client, String path, String to, String node, boolean isKeepingNew) {
+        this.client = client;
+        this.path = path;
+        this.to = to;
+        this.node = node;
+        this.isKeepingNew = isKeepingNew;
+    }
+
+    public String to() {
+        return to;
+    }
 
     public ApiClient.Answer plan() throws IOException {
         return client.post(

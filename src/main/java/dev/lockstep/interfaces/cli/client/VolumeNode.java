@@ -24,8 +24,14 @@ import java.util.Set;
 
 /// Gives the drivers and commands for container volumes access to a node through the HTTP API. Each operation
 /// opens a new connection, because the node may have restarted.
-public record VolumeNode(ApiClient.Connection connection) implements NodeApi {
+public final class VolumeNode implements NodeApi {
     private static final Duration ASK_AGAIN = Duration.ofMillis(250);
+
+    private final ApiClient.Connection connection;
+
+    public VolumeNode(ApiClient.Connection connection) {
+        this.connection = connection;
+    }
 
     private ApiClient client() throws IOException {
         try {

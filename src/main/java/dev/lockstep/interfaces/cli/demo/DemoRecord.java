@@ -9,9 +9,21 @@ import java.util.List;
 
 /// Reads and writes two small files in the demo's `.lockstep` directory. The shell scripts read these files too.
 /// `cluster` holds the number of nodes and their ports. `demo.pid` holds the pid of the running demo.
-record DemoRecord(Path data, int nodes, int raftPort, int httpPort) {
+final class DemoRecord {
     private static final String CLUSTER = "cluster";
     private static final String PID = "demo.pid";
+
+    private final Path data;
+    private final int nodes;
+    private final int raftPort;
+    private final int httpPort;
+
+    DemoRecord(Path data, int nodes, int raftPort, int httpPort) {
+        this.data = data;
+        this.nodes = nodes;
+        this.raftPort = raftPort;
+        this.httpPort = httpPort;
+    }
 
     /// @throws IOException if another demo is running in the `data` directory
     void requireNoneRunning() throws IOException {

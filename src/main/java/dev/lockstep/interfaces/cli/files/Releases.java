@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 /// The releases of a published directory. A symlink points to the current release. The releases are stored in a
 /// directory next to the symlink, and each release is named after its creation time. The names sort in the order
 /// of creation, even if the clocks of the servers differ.
-///
-/// @param link the symlink to the current release
-/// @param clock the clock of this machine
-record Releases(Path link, InstantSource clock) {
+final class Releases {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH.mm.ss").withZone(ZoneOffset.UTC);
     private static final int NAME_LENGTH = "2026-12-22T10.00.00".length();
+
+    private final Path link;
+    private final InstantSource clock;
 
     Releases(Path link) {
         this(link, InstantSource.system());
@@ -38,6 +38,17 @@ record Releases(Path link, InstantSource clock) {
 
     /// @param files the number of files in the release, not counting directories
     record Made(Path release, long files) {}
+
+    /// @param link the symlink to the current release
+    /// @param clock the clock of this machine
+    Releases(Path link, InstantSource clock) {
+        this.link = link;
+        this.clock = clock;
+    }
+
+    Path link() {
+        return link;
+    }
 
     boolean isDirectory() {
         return Files.isDirectory(link, LinkOption.NOFOLLOW_LINKS);

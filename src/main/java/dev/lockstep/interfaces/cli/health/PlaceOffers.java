@@ -16,13 +16,21 @@ import java.util.List;
 /// Lists the directories that were added with `lockstep place` on other members but not on this server. For each
 /// directory, suggests the command that adds it on this server. This class mounts nothing. The paths come from
 /// other servers, so they are untrusted text.
-public record PlaceOffers(ApiClient node, ClusterView cluster) {
+public final class PlaceOffers {
     /// How long to wait for a newly started node to receive its first status report from another member.
     private static final Duration START_MAX = Duration.ofSeconds(5);
 
     private static final Duration ASK_AGAIN = Duration.ofMillis(250);
 
+    private final ApiClient node;
+    private final ClusterView cluster;
+
     record Offer(String fact, String command) {}
+
+    PlaceOffers(ApiClient node, ClusterView cluster) {
+        this.node = node;
+        this.cluster = cluster;
+    }
 
     public static PlaceOffers of(ApiClient node) throws IOException {
         return new PlaceOffers(node, node.cluster());

@@ -15,13 +15,26 @@ import tools.jackson.databind.JsonNode;
 
 /// One run of a hook whose setting `servers` asks for a cluster lock. A hook that runs on one server commits its
 /// output and then records the run, so that the next holder of the lock can wait for that output.
-///
-/// @param index the log index up to which this run handles the changes
-/// @param settledIndex the log index up to which no change is still waiting for its file
-/// @param isAll whether the individual changes are unknown
-record LockedHook(Hook hook, Path folder, String index, long settledIndex, boolean isAll) {
+final class LockedHook {
     /// The hook service reports a hook as failed if it has waited this long, and tries again later.
     private static final Duration PATIENCE = Duration.ofHours(1);
+
+    private final Hook hook;
+    private final Path folder;
+    private final String index;
+    private final long settledIndex;
+    private final boolean isAll;
+
+    /// @param index the log index up to which this run handles the changes
+    /// @param settledIndex the log index up to which no change is still waiting for its file
+    /// @param isAll whether the individual changes are unknown
+    LockedHook(Hook hook, Path folder, String index, long settledIndex, boolean isAll) {
+        this.hook = hook;
+        this.folder = folder;
+        this.index = index;
+        this.settledIndex = settledIndex;
+        this.isAll = isAll;
+    }
 
     HookCommand.Ending run(ApiClient node, List<ChangeStream.Received> changes)
             throws IOException, InterruptedException {

@@ -24,10 +24,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Creates, checks and locks the directories of a mirror.
-record MirrorDirectories(MirrorDisk disk, CopyMode mode, List<DirectoryLock> locks) implements AutoCloseable {
+final class MirrorDirectories implements AutoCloseable {
     private static final String COPY = "mirror-copy";
     private static final FileAttribute<?> PRIVATE =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+
+    private final MirrorDisk disk;
+    private final CopyMode mode;
+    private final List<DirectoryLock> locks;
+
+    private MirrorDirectories(MirrorDisk disk, CopyMode mode, List<DirectoryLock> locks) {
+        this.disk = disk;
+        this.mode = mode;
+        this.locks = locks;
+    }
+
+    MirrorDisk disk() {
+        return disk;
+    }
+
+    CopyMode mode() {
+        return mode;
+    }
 
     /// @param given the private directory, or null for `.lockstep` in the copy
     /// @param adopts whether a directory with other files may become a mirror

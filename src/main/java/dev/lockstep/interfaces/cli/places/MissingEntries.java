@@ -18,14 +18,19 @@ import java.util.Set;
 /// Finds the files below a directory that exist in the cluster but not on this server. Such files are at risk
 /// when `lockstep place` mounts another directory at that path. The node would treat them as deleted, and would
 /// delete them on all servers.
-///
-/// @param waiting the paths that the node has not written to the folder yet. The node will fetch these paths
-///     rather than delete them. The node reports at most 100 such paths, so any further paths are counted as
-///     missing.
-/// @param placedIndex the log index up to which every commit has been written to the folder
-record MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
-    MissingEntries {
-        waiting = Set.copyOf(waiting);
+final class MissingEntries {
+    private final ApiClient node;
+    private final Set<String> waiting;
+    private final long placedIndex;
+
+    /// @param waiting the paths that the node has not written to the folder yet. The node will fetch these paths
+    ///     rather than delete them. The node reports at most 100 such paths, so any further paths are counted as
+    ///     missing.
+    /// @param placedIndex the log index up to which every commit has been written to the folder
+    MissingEntries(ApiClient node, Set<String> waiting, long placedIndex) {
+        this.node = node;
+        this.waiting = Set.copyOf(waiting);
+        this.placedIndex = placedIndex;
     }
 
     /// @param directory a path inside the folder, written as in API responses

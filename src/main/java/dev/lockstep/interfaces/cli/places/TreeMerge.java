@@ -17,17 +17,40 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /// Merges the cluster's copy of a directory into a local directory. No file is deleted.
-///
-/// @param theirs the directory with the cluster's files
-/// @param ours   the local directory, which receives the cluster's files
-/// @param aside the backup directory for files that the merge replaces or removes
-record TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
+final class TreeMerge {
     /// The name of a private staging directory. A copied file gets its final permissions there, before any other
     /// user can open it.
     private static final String PART = ".lockstep-part";
 
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+
+    private final Path theirs;
+    private final Path ours;
+    private final Path aside;
+    private final DiskPermissions rights;
+
+    /// @param theirs the directory with the cluster's files
+    /// @param ours   the local directory, which receives the cluster's files
+    /// @param aside the backup directory for files that the merge replaces or removes
+    TreeMerge(Path theirs, Path ours, Path aside, DiskPermissions rights) {
+        this.theirs = theirs;
+        this.ours = ours;
+        this.aside = aside;
+        this.rights = rights;
+    }
+
+    Path theirs() {
+        return theirs;
+    }
+
+    Path ours() {
+        return ours;
+    }
+
+    DiskPermissions rights() {
+        return rights;
+    }
 
     /// Returns the relative paths that exist in both directories with different contents.
     List<Path> different() throws IOException {

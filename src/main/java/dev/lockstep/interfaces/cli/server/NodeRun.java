@@ -30,26 +30,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs one node in this process until it is stopped.
-///
-/// @param https the settings for API access from other machines; null if the API is only available locally
-/// @param isFirst whether this node serves the first folder of this process
-/// @param started returns true when all nodes of the process have started. It is called only after this node has
-///     started (see [ServiceReport]).
-public record NodeRun(
-        NodeConfig config,
-        @Nullable HttpsConfig https,
-        boolean isFirst,
-        FolderRegistry board,
-        BooleanSupplier started) {
+public final class NodeRun {
     /// The time limit for stopping the node. After this time, the process exits without recording a clean
     /// shutdown. If the machine then reboots, the node assumes that the power has failed. The limit is long
     /// because the node flushes all written data to disk, but it is below systemd's limit of 90 s.
     private static final long STOP_SECONDS = 80;
 
+    private final NodeConfig config;
+    private final @Nullable HttpsConfig https;
+    private final boolean isFirst;
+    private final FolderRegistry board;
+    private final BooleanSupplier started;
+
     /// A task that runs while the node is running, for example to print the node's progress.
     @FunctionalInterface
     interface Companion {
         void accompany(ApiClient node) throws IOException, InterruptedException;
+    }
+
+    /// @param https the settings for API access from other machines; null if the API is only available locally
+    /// @param isFirst whether this node serves the first folder of this process
+    /// @param started returns true when all nodes of the process have started. It is called only after this node
+    ///     has started (see [ServiceReport]).
+    NodeRun(
+            NodeConfig config,
+            @Nullable HttpsConfig https,
+            boolean isFirst,
+            FolderRegistry board,
+            BooleanSupplier started) {
+        this.config = config;
+        this.https = https;
+        this.isFirst = isFirst;
+        this.board = board;
+        this.started = started;
     }
 
     /// Starts a configured node. If this machine's systemd service uses the same configuration, the service runs

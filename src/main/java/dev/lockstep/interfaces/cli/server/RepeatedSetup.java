@@ -15,7 +15,17 @@ import java.io.IOException;
 
 /// Makes `init`, `join` and `up` idempotent. On a server that is already a member, these commands only save the
 /// given settings and make sure that the node is running.
-record RepeatedSetup(NodeOptions options, NodeConfig config, Identity identity) {
+final class RepeatedSetup {
+    private final NodeOptions options;
+    private final NodeConfig config;
+    private final Identity identity;
+
+    RepeatedSetup(NodeOptions options, NodeConfig config, Identity identity) {
+        this.options = options;
+        this.config = config;
+        this.identity = identity;
+    }
+
     /// @param isOnlySetUp true to save the settings without starting or restarting the node
     void run(boolean isOnlySetUp) throws StartRefused, IOException, InterruptedException {
         identity.requireOf(config.home());

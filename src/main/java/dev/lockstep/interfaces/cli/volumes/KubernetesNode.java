@@ -18,10 +18,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Lets the Kubernetes driver talk to the Lockstep node in the same pod, through the HTTP API.
-record KubernetesNode(ApiClient.Connection connection, Path folder, Path state) implements PodNode {
+final class KubernetesNode implements PodNode {
     private static final Duration ORDER_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration COMMIT_PATIENCE = Duration.ofSeconds(20);
     private static final Set<String> HEALTHY_TONES = Set.of("ok", "busy");
+
+    private final ApiClient.Connection connection;
+    private final Path folder;
+    private final Path state;
+
+    KubernetesNode(ApiClient.Connection connection, Path folder, Path state) {
+        this.connection = connection;
+        this.folder = folder;
+        this.state = state;
+    }
 
     @Override
     public boolean hasBeenMember() throws IOException {

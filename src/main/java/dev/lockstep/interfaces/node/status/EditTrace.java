@@ -16,10 +16,15 @@ import java.util.stream.Collectors;
 
 /// Shows how long each replication stage took for the latest edits of a file. The timings are collected from all
 /// members that respond.
-public record EditTrace(NodeId self, FolderReplica replica, PeerQuestions questions, InstantSource clock) {
+public final class EditTrace {
     public static final String TRACE = "verify.trace";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final double NANOS_PER_MILLI = 1e6;
+
+    private final NodeId self;
+    private final FolderReplica replica;
+    private final PeerQuestions questions;
+    private final InstantSource clock;
 
     /// The timing of one replication stage of one edit on one node.
     ///
@@ -28,6 +33,13 @@ public record EditTrace(NodeId self, FolderReplica replica, PeerQuestions questi
     ///     trace
     /// @param tookMillis the duration of the stage
     public record TracedStage(String node, String stage, long ended, double tookMillis) {}
+
+    public EditTrace(NodeId self, FolderReplica replica, PeerQuestions questions, InstantSource clock) {
+        this.self = self;
+        this.replica = replica;
+        this.questions = questions;
+        this.clock = clock;
+    }
 
     /// Returns the stages of a file's latest edits, sorted by the time at which each stage ended.
     public List<TracedStage> of(RelativePath path) throws InterruptedException {

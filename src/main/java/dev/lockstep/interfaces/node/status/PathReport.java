@@ -29,12 +29,17 @@ import java.util.stream.Stream;
 
 /// Reports the replication state of one path, with one line for each member that has the folder. The report
 /// answers the question "why is my file not there?".
-public record PathReport(
-        NodeId self, FolderRoot folder, FolderReplica replica, PeerQuestions peers, Surroundings node) {
+public final class PathReport {
     public static final String STATE = "verify.state";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CATCH_UP_MAX = TIMEOUT.dividedBy(3);
+
+    private final NodeId self;
+    private final FolderRoot folder;
+    private final FolderReplica replica;
+    private final PeerQuestions peers;
+    private final Surroundings node;
 
     /// The information that the report needs from other components of this node.
     public record Surroundings(
@@ -90,6 +95,14 @@ public record PathReport(
                     .orElse(State.UNKNOWN);
             return new Own(state, Long.parseLong(lines.get(1)), lines.get(3), lines.get(2));
         }
+    }
+
+    public PathReport(NodeId self, FolderRoot folder, FolderReplica replica, PeerQuestions peers, Surroundings node) {
+        this.self = self;
+        this.folder = folder;
+        this.replica = replica;
+        this.peers = peers;
+        this.node = node;
     }
 
     /// Returns the state of a path on each server, sorted by server name.

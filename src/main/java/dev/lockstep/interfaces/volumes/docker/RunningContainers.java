@@ -22,14 +22,15 @@ import tools.jackson.databind.json.JsonMapper;
 /// The API of the Docker engine is unsuitable for two reasons. First, containers keep running after the engine
 /// was killed. Second, connecting to the engine's socket makes systemd start the engine, even if an administrator
 /// has stopped it. Thread-safe.
-///
-/// @param engineState the `data-root` directory of the Docker engine
-record RunningContainers(Path proc, Path engineState) {
+final class RunningContainers {
     /// Matches the container id in a cgroup path such as `/docker/ID` or `/system.slice/docker-ID.scope`.
     private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{64}");
 
     private static final Pattern LINE = Pattern.compile("[^\n]+");
     private static final int SHORT_ID_LENGTH = 12;
+
+    private final Path proc;
+    private final Path engineState;
 
     /// One line of a mount table.
     ///
@@ -67,6 +68,12 @@ record RunningContainers(Path proc, Path engineState) {
                     .distinct()
                     .collect(Collectors.groupingBy(Mounter::container, Collectors.counting()));
         }
+    }
+
+    /// @param engineState the `data-root` directory of the Docker engine
+    RunningContainers(Path proc, Path engineState) {
+        this.proc = proc;
+        this.engineState = engineState;
     }
 
     static RunningContainers ofMachine() {

@@ -20,11 +20,7 @@ import java.util.function.Supplier;
 
 /// Implements the calls of Docker's volume plug-in protocol. Each call returns before the engine's timeout, which
 /// is two minutes for creating or mounting a volume and one minute for the other calls. Thread-safe.
-///
-/// @param folder supplies the path of the folder, if it is known without asking the node
-/// @param patience how long a mount may wait
-record VolumeDriver(
-        Volumes volumes, Mounts mounts, ContainerUses uses, Supplier<Optional<Path>> folder, Duration patience) {
+final class VolumeDriver {
     static final Duration MOUNT_PATIENCE = Duration.ofSeconds(90);
 
     private static final Duration LONG_CALL_MAX = Duration.ofSeconds(110);
@@ -36,6 +32,23 @@ record VolumeDriver(
     /// The timeout for looking up a volume. It is short because the engine also asks this plug-in about the
     /// volumes of other drivers, and a stalled node must not delay those lookups for long.
     private static final Duration LOOKUP_MAX = Duration.ofSeconds(3);
+
+    private final Volumes volumes;
+    private final Mounts mounts;
+    private final ContainerUses uses;
+    private final Supplier<Optional<Path>> folder;
+    private final Duration patience;
+
+    /// @param folder supplies the path of the folder, if it is known without asking the node
+    /// @param patience how long a mount may wait
+    VolumeDriver(
+            Volumes volumes, Mounts mounts, ContainerUses uses, Supplier<Optional<Path>> folder, Duration patience) {
+        this.volumes = volumes;
+        this.mounts = mounts;
+        this.uses = uses;
+        this.folder = folder;
+        this.patience = patience;
+    }
 
     /// @throws IllegalArgumentException if the name is invalid; the message is one line for the user
     static VolumeName name(String text) {

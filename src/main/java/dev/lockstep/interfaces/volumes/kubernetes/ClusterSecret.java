@@ -16,11 +16,13 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// The Kubernetes Secret through which the pods agree on their Lockstep cluster. The first pod creates the
 /// Secret, and every change is a compare-and-swap. Thread-safe.
-record ClusterSecret(KubernetesApi api) {
+final class ClusterSecret {
     static final String NAME = "lockstep-cluster";
 
     private static final int ATTEMPTS_MAX = 30;
     private static final int RANDOM_BYTES = 32;
+
+    private final KubernetesApi api;
 
     /// The content of the Secret.
     ///
@@ -49,6 +51,10 @@ record ClusterSecret(KubernetesApi api) {
             fewer.remove(node);
             return new Terms(secret, founder, fewer);
         }
+    }
+
+    ClusterSecret(KubernetesApi api) {
+        this.api = api;
     }
 
     static String randomText() {

@@ -7,8 +7,16 @@ import org.slf4j.LoggerFactory;
 
 /// Removes the Lockstep cluster members whose Kubernetes Node objects were deleted. A member that has never run
 /// as a pod, such as a read-only node for backups, has no Node object and is kept.
-record DeletedNodes(KubernetesApi api, PodNode node) {
+final class DeletedNodes {
     private static final Logger log = LoggerFactory.getLogger(DeletedNodes.class);
+
+    private final KubernetesApi api;
+    private final PodNode node;
+
+    DeletedNodes(KubernetesApi api, PodNode node) {
+        this.api = api;
+        this.node = node;
+    }
 
     /// @throws IOException if a member could not be removed; the method still tries to remove the remaining
     ///     members, and then throws the last failure

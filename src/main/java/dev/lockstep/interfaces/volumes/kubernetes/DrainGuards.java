@@ -15,12 +15,18 @@ import tools.jackson.databind.node.ObjectNode;
 /// The Helm chart defines the pod in a PodTemplate. That object owns all guards, so they are deleted with the
 /// chart. `kubectl drain` would also refuse, rather than wait for, a pod without an owner. If the template does
 /// not exist, no guards are created.
-record DrainGuards(KubernetesApi api) {
+final class DrainGuards {
     static final String NAME = "lockstep-drain-guard";
 
     private static final String NAME_LABEL = "app.kubernetes.io/name";
     private static final String MACHINE_LABEL = "lockstep.dev/machine";
     private static final String SELECTOR = "?labelSelector=app.kubernetes.io%2Fname%3D" + NAME;
+
+    private final KubernetesApi api;
+
+    DrainGuards(KubernetesApi api) {
+        this.api = api;
+    }
 
     /// Guards exactly the given machines.
     void keepOn(Set<String> machines) throws IOException, InterruptedException {

@@ -22,14 +22,25 @@ import tools.jackson.databind.JsonNode;
 ///
 /// The founder keeps its ticket on its own disk until the cluster is created, and then deletes the ticket. A
 /// founder that later loses its state therefore joins the cluster like any other machine.
-///
-/// @param name the name of this machine in Kubernetes
-/// @param handed the files that the node's container reads, on the same disk as the node's state
-record Formation(KubernetesApi api, PodNode node, String name, PodFiles handed) {
+final class Formation {
     private static final String DAEMON_SET = "lockstep";
     private static final String PODS = "?labelSelector=app.kubernetes.io%2Fname%3Dlockstep";
     /// The maximum number of addresses that `lockstep up` accepts.
     private static final int ADDRESSES_MAX = 64;
+
+    private final KubernetesApi api;
+    private final PodNode node;
+    private final String name;
+    private final PodFiles handed;
+
+    /// @param name the name of this machine in Kubernetes
+    /// @param handed the files that the node's container reads, on the same disk as the node's state
+    Formation(KubernetesApi api, PodNode node, String name, PodFiles handed) {
+        this.api = api;
+        this.node = node;
+        this.name = name;
+        this.handed = handed;
+    }
 
     /// @return one line that tells the user why this machine is not a cluster member yet; empty if it is a member
     Optional<String> round() throws IOException, InterruptedException {

@@ -21,11 +21,19 @@ import tools.jackson.databind.JsonNode;
 ///
 /// A new claim reuses the volume of an earlier claim with the same name, provided that the volume exists and has
 /// no PersistentVolume. A volume is in this state after `lockstep volumes restore`.
-record Provisioner(KubernetesApi api, Volumes volumes, PodNode node, ObjectEvents events) {
+final class Provisioner {
     private static final Logger log = LoggerFactory.getLogger(Provisioner.class);
 
+    private final KubernetesApi api;
+    private final Volumes volumes;
+    private final PodNode node;
+    private final ObjectEvents events;
+
     Provisioner(KubernetesApi api, Volumes volumes, PodNode node, InstantSource clock) {
-        this(api, volumes, node, new ObjectEvents(api, clock));
+        this.api = api;
+        this.volumes = volumes;
+        this.node = node;
+        this.events = new ObjectEvents(api, clock);
     }
 
     /// Processes all claims and volumes once. A failure is reported as an Event on the affected object, and does

@@ -45,7 +45,13 @@ public final class AgreedPaths {
         this.ordered = new OrderedDirectories<>(new AgreedNames(catalog), () -> committed.orElseGet(rules::ordered));
     }
 
-    private record AgreedNames(Catalog catalog) implements OrderedDirectories.Names<EntryId> {
+    private static final class AgreedNames implements OrderedDirectories.Names<EntryId> {
+        private final Catalog catalog;
+
+        AgreedNames(Catalog catalog) {
+            this.catalog = catalog;
+        }
+
         @Override
         public EntryId root() {
             return EntryId.ROOT;

@@ -82,14 +82,7 @@ public final class OutgoingChanges implements ProposedFiles {
 
     /// Replaces the verdicts of the previous plan. Call this after the allowed changes were [#proposed].
     public void hold(Map<Inode, Held> verdicts) {
-        verdicts.forEach((file, held) -> set(
-                file,
-                held.until(
-                        parked.contains(file)
-                                ? Wakeup.ORDER
-                                : isAwaitingOutcome(file)
-                                        ? Wakeup.OUTCOME
-                                        : toCompare.contains(file) ? Wakeup.PLAN : Wakeup.SCAN)));
+        verdicts.forEach((file, held) -> set(file, held.until(wakeup(file))));
         for (Inode file : files(one -> !verdicts.containsKey(one) && !parked.contains(one))) {
             if (isAwaitingOutcome(file)) {
                 set(file, PROPOSED);
@@ -99,6 +92,17 @@ public final class OutgoingChanges implements ProposedFiles {
                 finished(file);
             }
         }
+    }
+
+    /// Returns the event after which the held change of the file is examined again.
+    private Wakeup wakeup(Inode file) {
+        if (parked.contains(file)) {
+            return Wakeup.ORDER;
+        }
+        if (isAwaitingOutcome(file)) {
+            return Wakeup.OUTCOME;
+        }
+        return toCompare.contains(file) ? Wakeup.PLAN : Wakeup.SCAN;
     }
 
     /// @param agreed the records to write to the folder index once the outcome of the change has arrived

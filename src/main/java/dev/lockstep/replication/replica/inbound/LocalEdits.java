@@ -18,7 +18,19 @@ import java.util.stream.Stream;
 /// Finds the entries that differ from the catalog only because of a local edit. Committing a large file can take
 /// indefinitely long, so a caller that waits for incoming changes must skip these entries. Only the control loop
 /// uses this class.
-public record LocalEdits(Catalog catalog, FolderIndex index, Observation observation, ChangingFiles changing) {
+public final class LocalEdits {
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final Observation observation;
+    private final ChangingFiles changing;
+
+    public LocalEdits(Catalog catalog, FolderIndex index, Observation observation, ChangingFiles changing) {
+        this.catalog = catalog;
+        this.index = index;
+        this.observation = observation;
+        this.changing = changing;
+    }
+
     /// Returns whether a caller that waits for incoming changes may skip the entry because of a local edit.
     boolean isPassable(EntryId id) {
         return isOnlyEditedHere(id)

@@ -22,7 +22,27 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides when to download the file content that a reconciliation step needs. The step is held back until the
 /// content has arrived. Only the control loop uses this class.
-public record NeededContents(FolderTrees trees, ContentStore contents, StepRetries retries, Fetches fetches) {
+public final class NeededContents {
+    private final FolderTrees trees;
+    private final ContentStore contents;
+    private final StepRetries retries;
+    private final Fetches fetches;
+
+    public NeededContents(FolderTrees trees, ContentStore contents, StepRetries retries, Fetches fetches) {
+        this.trees = trees;
+        this.contents = contents;
+        this.retries = retries;
+        this.fetches = fetches;
+    }
+
+    StepRetries retries() {
+        return retries;
+    }
+
+    Fetches fetches() {
+        return fetches;
+    }
+
     /// Starts downloading a file in an ordered directory. Call this before any step of the reconciliation plan
     /// runs.
     ///

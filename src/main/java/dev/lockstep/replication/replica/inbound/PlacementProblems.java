@@ -16,7 +16,23 @@ import java.util.stream.Stream;
 
 /// Explains why a committed entry has not been written to the folder yet, and whether the delay is likely to end
 /// by itself. This class changes no state. Only the control loop uses it.
-public record PlacementProblems(FolderTrees trees, StepRetries retries, PlacingOrder order, LocalEdits edits) {
+public final class PlacementProblems {
+    private final FolderTrees trees;
+    private final StepRetries retries;
+    private final PlacingOrder order;
+    private final LocalEdits edits;
+
+    public PlacementProblems(FolderTrees trees, StepRetries retries, PlacingOrder order, LocalEdits edits) {
+        this.trees = trees;
+        this.retries = retries;
+        this.order = order;
+        this.edits = edits;
+    }
+
+    public LocalEdits edits() {
+        return edits;
+    }
+
     /// Returns whether the entry is waiting for a program to close its file.
     ///
     /// @param refusal the result of [#refusal] for the entry

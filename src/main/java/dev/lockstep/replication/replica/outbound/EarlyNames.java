@@ -13,7 +13,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Selects the renames and deletions that may be proposed while files are still unread, see [Disk#areNamesDue]. A name
 /// must not become free on the other nodes, or lead to an incomplete directory, only because of an unread file.
-record EarlyNames(FolderIndex index, Observation observation, CloseOrder order, UnscannedFiles unscanned) {
+final class EarlyNames {
+    private final FolderIndex index;
+    private final Observation observation;
+    private final CloseOrder order;
+    private final UnscannedFiles unscanned;
+
+    EarlyNames(FolderIndex index, Observation observation, CloseOrder order, UnscannedFiles unscanned) {
+        this.index = index;
+        this.observation = observation;
+        this.order = order;
+        this.unscanned = unscanned;
+    }
+
     /// Returns whether the item was renamed, and the rename has to wait for unread files.
     boolean isRenameIncomplete(Item item, IndexRecord record, boolean isOrdered) {
         return observation.areNamesDue()

@@ -27,7 +27,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the outcomes of this node's proposals to the folder index. Only the control loop uses this class.
-record Outcomes(Catalog catalog, FolderIndex index, Observation observation, Backlog backlog) {
+final class Outcomes {
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final Observation observation;
+    private final Backlog backlog;
+
+    Outcomes(Catalog catalog, FolderIndex index, Observation observation, Backlog backlog) {
+        this.catalog = catalog;
+        this.index = index;
+        this.observation = observation;
+        this.backlog = backlog;
+    }
+
     /// Works out whether a saved file was committed, if the outcome of its proposal is unknown. The change counts
     /// as accepted if the catalog now has the file's content. The catalog's revision then becomes the base of the
     /// next edit.

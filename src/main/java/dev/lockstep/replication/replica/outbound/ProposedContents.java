@@ -23,15 +23,37 @@ import org.jspecify.annotations.Nullable;
 /// Provides the file contents for this node's proposals. A small file is sent inside the proposal. A large file
 /// has to be copied to a majority of the voters before its change is proposed. Only the control loop uses this
 /// class.
-///
-/// @param isUndoing whether this node reverts local changes instead of proposing them
-public record ProposedContents(
-        FolderTrees trees,
-        ContentStore store,
-        SmallContents small,
-        ContentCopies copies,
-        SyncPoints syncPoints,
-        BooleanSupplier isUndoing) {
+public final class ProposedContents {
+    private final FolderTrees trees;
+    private final ContentStore store;
+    private final SmallContents small;
+    private final ContentCopies copies;
+    private final SyncPoints syncPoints;
+    private final BooleanSupplier isUndoing;
+
+    /// @param isUndoing whether this node reverts local changes instead of proposing them
+    public ProposedContents(
+            FolderTrees trees,
+            ContentStore store,
+            SmallContents small,
+            ContentCopies copies,
+            SyncPoints syncPoints,
+            BooleanSupplier isUndoing) {
+        this.trees = trees;
+        this.store = store;
+        this.small = small;
+        this.copies = copies;
+        this.syncPoints = syncPoints;
+        this.isUndoing = isUndoing;
+    }
+
+    SmallContents small() {
+        return small;
+    }
+
+    ContentCopies copies() {
+        return copies;
+    }
 
     /// Returns a listener for [ContentCopies]. When a copy ends, the listener schedules the file to be reconciled
     /// again.

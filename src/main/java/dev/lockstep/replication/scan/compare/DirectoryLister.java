@@ -29,18 +29,40 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the names in a directory that may differ from their index records.
-public record DirectoryLister(
-        FolderRoot root,
-        FolderIndex index,
-        Observation observation,
-        Owners owners,
-        IgnoredPaths rules,
-        StampProof proof,
-        UnprotectedDatabases databases) {
+public final class DirectoryLister {
+    private final FolderRoot root;
+    private final FolderIndex index;
+    private final Observation observation;
+    private final Owners owners;
+    private final IgnoredPaths rules;
+    private final StampProof proof;
+    private final UnprotectedDatabases databases;
+
     /// The names in a directory that have to be compared with the index.
     ///
     /// @param unnameable one example of a name in the directory that cannot be replicated; empty if there is none
     public record ListedNames(PendingNames names, Optional<Bytes> unnameable) {}
+
+    DirectoryLister(
+            FolderRoot root,
+            FolderIndex index,
+            Observation observation,
+            Owners owners,
+            IgnoredPaths rules,
+            StampProof proof,
+            UnprotectedDatabases databases) {
+        this.root = root;
+        this.index = index;
+        this.observation = observation;
+        this.owners = owners;
+        this.rules = rules;
+        this.proof = proof;
+        this.databases = databases;
+    }
+
+    public Observation observation() {
+        return observation;
+    }
 
     /// Signals that a directory is too large to be listed in the control loop.
     public static final class TooLarge extends RuntimeException {

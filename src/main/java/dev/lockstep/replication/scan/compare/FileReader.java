@@ -24,14 +24,16 @@ import org.jspecify.annotations.Nullable;
 /// Reads and hashes files. A result always describes one consistent state of a file, which is verified by
 /// comparing the stat data before and after the read. Each call uses one buffer, regardless of the size of the
 /// file. Thread-safe.
-///
-/// @param inlineBytesMax the maximum size of a file whose bytes are included in the result
-record FileReader(FolderRoot root, Xattrs xattrs, int inlineBytesMax) {
+final class FileReader {
     /// The size of the read buffer. The buffer is on the Java heap, because many simultaneous reads would exceed
     /// the separate limit for direct buffers.
     private static final int BUFFER_BYTES = 1 << 16;
     /// The stat data is checked again after this many bytes, so that a read is aborted early if the file changes.
     private static final long STRETCH_BYTES = 16L << 20;
+
+    private final FolderRoot root;
+    private final Xattrs xattrs;
+    private final int inlineBytesMax;
 
     /// The content of a file that did not change while it was being read.
     ///
@@ -52,6 +54,13 @@ record FileReader(FolderRoot root, Xattrs xattrs, int inlineBytesMax) {
 
     /// A regular file that the caller has just found at the path.
     record Found(RelativePath path, Stamp stamp, EditedBytes passed, boolean mayGrow) {}
+
+    /// @param inlineBytesMax the maximum size of a file whose bytes are included in the result
+    FileReader(FolderRoot root, Xattrs xattrs, int inlineBytesMax) {
+        this.root = root;
+        this.xattrs = xattrs;
+        this.inlineBytesMax = inlineBytesMax;
+    }
 
     /// Reads a file. Returns null if the file no longer matches the stat data in `found`.
     ///
