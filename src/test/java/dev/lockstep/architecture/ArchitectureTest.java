@@ -13,6 +13,8 @@ import com.sun.source.util.Trees;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -30,6 +32,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -318,6 +322,28 @@ class ArchitectureTest {
                                         .count()
                                 > 20)
                         .map(JavaClass::getName))
+                .isEmpty();
+    }
+
+    /// A record is a value or a bundle of collaborators. A type that needs a lock, an atomic variable or a
+    /// concurrent collection has mutable state, and has to be a class. A record may refer to a future or to an
+    /// executor.
+    @Test
+    void noRecordHasConcurrentState() {
+        List<JavaClass> records = written().filter(JavaClass::isRecord).toList();
+        assertThat(records).isNotEmpty();
+        assertThat(records.stream()
+                        .flatMap(type -> type.getFields().stream())
+                        .filter(field -> !field.getModifiers().contains(JavaModifier.STATIC))
+                        .filter(field -> field.getRawType().getPackageName().startsWith("java.util.concurrent"))
+                        .filter(field -> !field.getRawType().isAssignableTo(Future.class)
+                                && !field.getRawType().isAssignableTo(Executor.class))
+                        .map(JavaField::getFullName))
+                .isEmpty();
+        assertThat(records.stream()
+                        .flatMap(type -> type.getMethods().stream())
+                        .filter(method -> method.getModifiers().contains(JavaModifier.SYNCHRONIZED))
+                        .map(JavaMethod::getFullName))
                 .isEmpty();
     }
 

@@ -17,9 +17,26 @@ import java.util.stream.Stream;
 /// appear to have lost its data, and would be replaced in the cluster. To prevent this, the mount points of the
 /// folder and the state directory are recorded next to the settings file. `/etc/fstab` is checked as well.
 /// Stateless.
-///
-/// @param record the file that lists the mount points, one per line
-public record ExpectedMounts(Machine machine, Path record, Path fstab) {
+public final class ExpectedMounts {
+    private final Machine machine;
+    private final Path record;
+    private final Path fstab;
+
+    /// @param record the file that lists the mount points, one per line
+    ExpectedMounts(Machine machine, Path record, Path fstab) {
+        this.machine = machine;
+        this.record = record;
+        this.fstab = fstab;
+    }
+
+    Path record() {
+        return record;
+    }
+
+    Path fstab() {
+        return fstab;
+    }
+
     public static ExpectedMounts beside(Path settings) {
         return new ExpectedMounts(
                 Machine.real(),

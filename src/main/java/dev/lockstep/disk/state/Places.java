@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /// The directories that `lockstep place` has bind-mounted into a folder on this machine, which are called
 /// "places". Each place is a line of `/etc/fstab` with the option `x-lockstep`, see fstab(5).
-public record Places(Path fstab) {
+public final class Places {
     private static final String MARK = "x-lockstep";
 
     /// The mount options. They include `nofail`, because a missing directory must not stop the machine from
@@ -25,12 +25,22 @@ public record Places(Path fstab) {
 
     private static final Pattern TO_ESCAPE = Pattern.compile("[ \t\n\\\\]");
 
+    private final Path fstab;
+
     /// @param directory the original directory, where programs use the files
     /// @param point the full path of the mount point in the folder
     public record Mount(Path directory, Path point) {
         public Path folder() {
             return point.resolveSibling("");
         }
+    }
+
+    public Places(Path fstab) {
+        this.fstab = fstab;
+    }
+
+    public Path fstab() {
+        return fstab;
     }
 
     public static Places ofMachine() {

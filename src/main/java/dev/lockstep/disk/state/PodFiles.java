@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /// The files through which the two containers of a Kubernetes pod cooperate. The volume driver writes them, and
 /// the node and `container.sh` read them. Outside Kubernetes, the directory does not exist. Thread-safe.
-public record PodFiles(Path directory) {
+public final class PodFiles {
     /// The file that contains the pod's namespace and name, as `NAMESPACE/NAME`.
     public static final String NAME = "pod";
     /// The file that exists while applications write into a directory that is not their volume any more. It
@@ -17,6 +17,16 @@ public record PodFiles(Path directory) {
     public static final String STALE_MOUNT = "stale-mount";
     /// The file that contains `ready`, or the reason why the pod is not ready.
     public static final String READINESS = "readiness";
+
+    private final Path directory;
+
+    public PodFiles(Path directory) {
+        this.directory = directory;
+    }
+
+    public Path directory() {
+        return directory;
+    }
 
     public static PodFiles beside(Path state) {
         return new PodFiles(state.resolveSibling("kubernetes"));

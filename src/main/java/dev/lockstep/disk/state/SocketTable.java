@@ -15,16 +15,22 @@ import java.util.stream.Stream;
 
 /// Looks up the TCP sockets of this machine. A single socket is found with a [SocketQuery], and all sockets are
 /// read from `/proc/net/tcp` and `tcp6`, see proc_net(5).
-public record SocketTable(Machine machine) {
+public final class SocketTable {
     private static final List<String> TABLES = List.of("net/tcp", "net/tcp6");
     private static final int ESTABLISHED = 1;
     private static final int LISTENING = 10;
     private static final int HEX = 16;
     private static final int WORDS = 10;
 
+    private final Machine machine;
+
     /// @param inode the inode of the socket, or 0 if no process has the socket open any more. If the inode is 0,
     ///     `user` is meaningless
     private record Socket(InetSocketAddress local, InetSocketAddress peer, int state, int user, long inode) {}
+
+    public SocketTable(Machine machine) {
+        this.machine = machine;
+    }
 
     /// Returns the user whose process is at the other end of a local connection.
     ///

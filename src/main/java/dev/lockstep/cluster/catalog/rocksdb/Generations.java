@@ -12,11 +12,17 @@ import java.nio.file.Path;
 /// new generation. The file `current` names the valid directory, and is replaced atomically. A crash therefore
 /// leaves either the old database or the new database. Only the thread that writes to the database may use this
 /// class, except for [#removeOlderThan].
-record Generations(Path directory) {
+final class Generations {
     private static final String PREFIX = "generation-";
     private static final String CURRENT = "current";
     private static final String NEXT = "current.next";
     private static final DurableFiles FILES = new DurableFiles();
+
+    private final Path directory;
+
+    private Generations(Path directory) {
+        this.directory = directory;
+    }
 
     /// Creates the directory if it is missing.
     static Generations in(Path directory) throws IOException {

@@ -14,14 +14,19 @@ import java.util.function.Consumer;
 /// An on/off switch that says whether the node of one folder should run. The switch is a small file next to the
 /// folder's configuration file. The switch therefore survives a reboot, and is readable even if the folder's disk
 /// is not mounted. `lockstep folders` sets the switch, and `NodeGroup` starts or stops the node accordingly.
-///
-/// @param config the folder's configuration file
-public record FolderSwitch(Path config) {
+public final class FolderSwitch {
     public static final Duration READ_EVERY = Duration.ofSeconds(1);
 
     private static final String ON = "on ";
     private static final String OFF = "off";
     private static final String OFF_ALONE = "off, the only member";
+
+    private final Path config;
+
+    /// @param config the folder's configuration file
+    public FolderSwitch(Path config) {
+        this.config = config;
+    }
 
     private Path file() {
         return config.resolveSibling(config.getFileName() + ".switch");

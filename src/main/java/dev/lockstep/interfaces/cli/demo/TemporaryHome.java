@@ -6,7 +6,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// A temporary directory that is deleted, with everything in it, on close.
-record TemporaryHome(Path path) implements AutoCloseable {
+final class TemporaryHome implements AutoCloseable {
+    private final Path path;
+
+    private TemporaryHome(Path path) {
+        this.path = path;
+    }
+
+    Path path() {
+        return path;
+    }
+
     /// @param parent the directory in which to create the temporary directory. This also determines which disk is
     ///     used.
     static TemporaryHome in(Path parent, String prefix) throws IOException {

@@ -13,12 +13,20 @@ import java.nio.file.Path;
 /// of the server's directory. After that, and for an existing directory, the administrator decides.
 ///
 /// A file in the private directory holds the server's last known mode, so that each start can compare the two.
-record CopyMode(Path copy, Path file) {
+final class CopyMode {
     static final String FILE = "mirror-mode";
 
     private static final String CREATED = "created";
     private static final int OWNER = 0700;
     private static final int OTHERS = 0077;
+
+    private final Path copy;
+    private final Path file;
+
+    CopyMode(Path copy, Path file) {
+        this.copy = copy;
+        this.file = file;
+    }
 
     void noteCreated() throws IOException {
         new DurableFiles().write(file, Bytes.utf8(CREATED));

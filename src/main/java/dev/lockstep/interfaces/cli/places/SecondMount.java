@@ -7,7 +7,17 @@ import java.nio.file.Path;
 
 /// A temporary, non-recursive bind mount of a directory. The temporary mount exposes files that other mounts
 /// below the directory hide. It also remains usable after the directory is unmounted from its original path.
-record SecondMount(Path path) implements AutoCloseable {
+final class SecondMount implements AutoCloseable {
+    private final Path path;
+
+    private SecondMount(Path path) {
+        this.path = path;
+    }
+
+    Path path() {
+        return path;
+    }
+
     static SecondMount of(Path directory) throws IOException, InterruptedException {
         Path path = Files.createTempDirectory("lockstep-place").toRealPath();
         try {

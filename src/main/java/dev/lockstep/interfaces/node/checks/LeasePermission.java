@@ -14,9 +14,7 @@ import java.util.stream.Stream;
 ///
 /// The kernel grants a lease to the owner of the file, and to a process with `CAP_LEASE` in the initial user
 /// namespace. It grants no leases while `fs.leases-enable` is 0. See fcntl(2) and user_namespaces(7).
-///
-/// @param proc the mount point of procfs
-public record LeasePermission(Path proc) {
+public final class LeasePermission {
     private static final long CAP_CHOWN = 1L;
     private static final long CAP_DAC_OVERRIDE = 1L << 1;
     private static final long CAP_LEASE = 1L << 28;
@@ -26,6 +24,13 @@ public record LeasePermission(Path proc) {
     private static final String RISK =
             "if a program keeps a file open for over a minute after another server has replaced the file, later writes"
                     + " can be lost. Cause: ";
+
+    private final Path proc;
+
+    /// @param proc the mount point of procfs
+    public LeasePermission(Path proc) {
+        this.proc = proc;
+    }
 
     /// Returns a one-line warning if the node cannot take file leases. The warning states the risk, the cause and
     /// the remedy. Returns empty if the node can take leases, or if the check is inconclusive. An ordinary user

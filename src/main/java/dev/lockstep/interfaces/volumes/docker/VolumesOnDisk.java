@@ -9,8 +9,14 @@ import java.util.stream.Stream;
 
 /// Finds the Docker volumes whose directory and metadata file are both in this machine's folder. Reads the disk
 /// directly, so it works while the node is down.
-record VolumesOnDisk(Path folder) {
+final class VolumesOnDisk {
     private static final String RECORD_ENDING = ".json";
+
+    private final Path folder;
+
+    VolumesOnDisk(Path folder) {
+        this.folder = folder;
+    }
 
     boolean has(VolumeName name) {
         return Files.isDirectory(folder.resolve(name.path()))

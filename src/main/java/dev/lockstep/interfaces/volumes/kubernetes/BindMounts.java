@@ -19,12 +19,12 @@ import java.util.stream.Collectors;
 
 /// Creates, lists and removes the bind mounts in this process's mount namespace. Paths must not contain symlinks.
 /// Thread-safe.
-///
-/// @param scratch a directory whose mounts do not propagate to other namespaces
-record BindMounts(Path scratch) {
+final class BindMounts {
     private static final long MS_REMOUNT = 32;
     private static final long MS_BIND = 4096;
     private static final int UMOUNT_NOFOLLOW = 8;
+
+    private final Path scratch;
 
     /// The mount options that can be set for an individual bind mount.
     enum Restriction {
@@ -54,6 +54,11 @@ record BindMounts(Path scratch) {
         boolean isOf(VolumeName volume) {
             return root.endsWith("/" + volume.text());
         }
+    }
+
+    /// @param scratch a directory whose mounts do not propagate to other namespaces
+    BindMounts(Path scratch) {
+        this.scratch = scratch;
     }
 
     /// Returns all mounts, with the most recent mounts last; see proc_pid_mountinfo(5).

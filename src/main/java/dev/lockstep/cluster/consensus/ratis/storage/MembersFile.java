@@ -24,11 +24,16 @@ import org.jspecify.annotations.Nullable;
 
 /// A checksummed copy of the member list that this node last received. Ratis stores its own list without a
 /// checksum, so the next leader could spread a corrupted name or address to all nodes.
-///
-/// @param directory the storage directory of one Raft group
-public record MembersFile(Path directory) {
+public final class MembersFile {
     private static final String NAME = "members";
     private static final String CONFIGURATION = "raft-meta.conf";
+
+    private final Path directory;
+
+    /// @param directory the storage directory of one Raft group
+    public MembersFile(Path directory) {
+        this.directory = directory;
+    }
 
     public static MembersFile of(RaftServer.Division division) {
         return new MembersFile(

@@ -22,9 +22,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A segment consists of a header followed by records, and the rest of the file is zeros. A record consists of
 /// the size of an entry as a variable-length integer, the entry itself, and the CRC-32C of both.
-///
-/// @param file the segment file, whose name is `log_inprogress_` followed by its first log index
-public record OpenSegment(Path file) {
+public final class OpenSegment {
     private static final Logger log = LoggerFactory.getLogger(OpenSegment.class);
     private static final String NAME = "log_inprogress_";
     private static final int HEADER_BYTES = 8;
@@ -32,6 +30,17 @@ public record OpenSegment(Path file) {
     private static final int SIZE_BYTES_MAX = 5;
     /// The size of a sector, which a disk writes atomically.
     private static final int SECTOR_BYTES = 512;
+
+    private final Path file;
+
+    /// @param file the segment file, whose name is `log_inprogress_` followed by its first log index
+    private OpenSegment(Path file) {
+        this.file = file;
+    }
+
+    Path file() {
+        return file;
+    }
 
     /// @param current the directory that contains the log of a Raft group, which does not have to exist
     public static List<OpenSegment> in(Path current) throws IOException {

@@ -14,12 +14,17 @@ import org.apache.ratis.server.RaftServer;
 /// The file in which Ratis stores the current term and vote. The file has no checksum, and if the file is
 /// missing, Ratis assumes that the node is new. A node that has forgotten its vote could vote twice in one term,
 /// so this class refuses a missing file or an unexpected format.
-///
-/// @param directory the storage directory of one Raft group
-public record VoteFile(Path directory) {
+public final class VoteFile {
     private static final Pattern TERM = Pattern.compile("term=\\d{1,18}");
     private static final Pattern VOTE = Pattern.compile("votedFor=([a-z0-9][a-z0-9._-]*@[0-9a-f]{16}([0-9a-f]{16})?)?");
     private static final int LINES = 2;
+
+    private final Path directory;
+
+    /// @param directory the storage directory of one Raft group
+    public VoteFile(Path directory) {
+        this.directory = directory;
+    }
 
     /// Makes the vote file durable. Ratis renames the file into place, but the rename is durable only after an
     /// fsync of the directory.
