@@ -63,6 +63,8 @@ final class Generation {
 
     /// Opens a database that [#create] has created.
     ///
+    /// @param isAfterPowerLoss whether to open the database even if the end of its write-ahead log is damaged,
+    ///     which loses the newest commits
     /// @throws IOException if the database is missing, damaged or in use, or if the disk fails
     static Generation open(Path directory, boolean isAfterPowerLoss) throws IOException {
         return new Generation(directory, false, isAfterPowerLoss);

@@ -131,6 +131,8 @@ public final class Fetches {
         });
     }
 
+    /// Queues a file content for download. The request is ignored if the queue [is full][#isFull] and does not
+    /// already contain the content.
     void fetch(Content.File content, RelativePath path, RetryKey key) {
         fetch(content, path, key, SmallContents.EACH_BYTES_MAX);
     }
