@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ final class Node {
     private @Nullable Process process;
     private boolean isStopped;
     private boolean isEmbedded;
+    private boolean hasKey;
     private List<String> options = List.of();
     private Path output;
     private List<String> nextFlags = List.of();
@@ -108,6 +110,17 @@ final class Node {
         isEmbedded = true;
     }
 
+    /// From now on, [#start] runs the node as an [EmbeddedNode] whose state directory was set up by `init` or `join`.
+    void embedWithKey() {
+        isEmbedded = true;
+        hasKey = true;
+    }
+
+    /// Returns the address at which the other nodes reach this node.
+    Address address() throws InvalidConfiguration {
+        return Objects.requireNonNull(Peers.parse(peers).addresses().get(new NodeId(id)));
+    }
+
     /// Starts the node. Every start uses the same command-line arguments.
     void start() throws IOException {
         if (isEmbedded) {
@@ -137,8 +150,10 @@ final class Node {
     private void startEmbedded() throws IOException {
         prepareStart();
         try {
+            NodeConfig config =
+                    new NodeConfig(new NodeId(id), folder(), state(), Peers.parse(peers), Address.parse(http));
             process = new EmbeddedNode(
-                    new NodeConfig(new NodeId(id), folder(), state(), Peers.parse(peers), Address.parse(http)), log());
+                    hasKey ? new NodeConfig(config.home(), address(), config.http(), config.tuning()) : config, log());
         } catch (InvalidConfiguration invalid) {
             throw new IllegalStateException(invalid);
         }
