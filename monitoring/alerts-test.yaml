@@ -6,9 +6,9 @@ tests:
   - name: a server that is partitioned from its cluster raises an alert
     interval: 1m
     input_series:
-      - {series: 'lockstep_quorum{instance="west1"}', values: '1x9'}
-      - {series: 'lockstep_quorum{instance="west2"}', values: '1x9'}
-      - {series: 'lockstep_quorum{instance="west3"}', values: '1 1 0x7'}
+      - {series: 'lockstep_folder_quorum{folder="/shared", instance="west1"}', values: '1x9'}
+      - {series: 'lockstep_folder_quorum{folder="/shared", instance="west2"}', values: '1x9'}
+      - {series: 'lockstep_folder_quorum{folder="/shared", instance="west3"}', values: '1 1 0x7'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepNoMajority", alertstate="firing"})
         eval_time: 2m
@@ -19,10 +19,10 @@ tests:
   - name: only the cluster that has lost its quorum raises alerts
     interval: 1m
     input_series:
-      - {series: 'lockstep_quorum{instance="west1"}', values: '0x9'}
-      - {series: 'lockstep_quorum{instance="west2"}', values: '0x9'}
-      - {series: 'lockstep_quorum{instance="east1"}', values: '1x9'}
-      - {series: 'lockstep_quorum{instance="east2"}', values: '1x9'}
+      - {series: 'lockstep_folder_quorum{folder="/shared", instance="west1"}', values: '0x9'}
+      - {series: 'lockstep_folder_quorum{folder="/shared", instance="west2"}', values: '0x9'}
+      - {series: 'lockstep_folder_quorum{folder="/shared", instance="east1"}', values: '1x9'}
+      - {series: 'lockstep_folder_quorum{folder="/shared", instance="east2"}', values: '1x9'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepNoMajority", alertstate="firing"})
         eval_time: 2m
@@ -43,10 +43,10 @@ tests:
   - name: a folder that is far behind raises an alert
     interval: 1m
     input_series:
-      - {series: 'lockstep_commit_index{instance="west1"}', values: '5000x20'}
-      - {series: 'lockstep_placed_index{instance="west1"}', values: '3000x20'}
-      - {series: 'lockstep_commit_index{instance="west2"}', values: '5000x20'}
-      - {series: 'lockstep_placed_index{instance="west2"}', values: '4900x20'}
+      - {series: 'lockstep_folder_commit_index{folder="/shared", instance="west1"}', values: '5000x20'}
+      - {series: 'lockstep_folder_placed_index{folder="/shared", instance="west1"}', values: '3000x20'}
+      - {series: 'lockstep_folder_commit_index{folder="/shared", instance="west2"}', values: '5000x20'}
+      - {series: 'lockstep_folder_placed_index{folder="/shared", instance="west2"}', values: '4900x20'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepBehind", alertstate="firing"})
         eval_time: 11m
@@ -54,9 +54,9 @@ tests:
   - name: a peer whose lag grows raises an alert, but a peer that is catching up or busy does not
     interval: 1m
     input_series:
-      - {series: 'lockstep_peer_lag{instance="west1", peer="node2"}', values: '10+10x30'}
-      - {series: 'lockstep_peer_lag{instance="east1", peer="node3"}', values: '900-10x30'}
-      - {series: 'lockstep_peer_lag{instance="east1", peer="node2"}', values: '0 5 0 7 0 9 0 5 0 7 0 9 0 5 0 7 0 9 0 5 0 7 0 9'}
+      - {series: 'lockstep_folder_peer_lag{folder="/shared", instance="west1", peer="node2"}', values: '10+10x30'}
+      - {series: 'lockstep_folder_peer_lag{folder="/shared", instance="east1", peer="node3"}', values: '900-10x30'}
+      - {series: 'lockstep_folder_peer_lag{folder="/shared", instance="east1", peer="node2"}', values: '0 5 0 7 0 9 0 5 0 7 0 9 0 5 0 7 0 9 0 5 0 7 0 9'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepPeerBehind", alertstate="firing"})
         eval_time: 21m
@@ -64,8 +64,8 @@ tests:
   - name: changes that remain uncommitted raise an alert
     interval: 1m
     input_series:
-      - {series: 'lockstep_pending_changes{instance="west1"}', values: '3x20'}
-      - {series: 'lockstep_pending_changes{instance="west2"}', values: '3 3 3 3 3 0 3 3 3 3 3 3 3'}
+      - {series: 'lockstep_folder_pending_changes{folder="/shared", instance="west1"}', values: '3x20'}
+      - {series: 'lockstep_folder_pending_changes{folder="/shared", instance="west2"}', values: '3 3 3 3 3 0 3 3 3 3 3 3 3'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepChangesWait", alertstate="firing"})
         eval_time: 11m
@@ -73,8 +73,8 @@ tests:
   - name: a folder that is not in sync raises an alert
     interval: 1m
     input_series:
-      - {series: 'lockstep_in_sync{instance="west1"}', values: '0x20'}
-      - {series: 'lockstep_in_sync{instance="west2"}', values: '0 0 0 0 0 1 0 0 0 0 0 0 0'}
+      - {series: 'lockstep_folder_in_sync{folder="/shared", instance="west1"}', values: '0x20'}
+      - {series: 'lockstep_folder_in_sync{folder="/shared", instance="west2"}', values: '0 0 0 0 0 1 0 0 0 0 0 0 0'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepNotInSync", alertstate="firing"})
         eval_time: 11m
@@ -82,8 +82,8 @@ tests:
   - name: halted deletions raise an alert
     interval: 1m
     input_series:
-      - {series: 'lockstep_deletions_halted{instance="west1"}', values: '1x9'}
-      - {series: 'lockstep_deletions_halted{instance="west2"}', values: '0x9'}
+      - {series: 'lockstep_folder_deletions_halted{folder="/shared", instance="west1"}', values: '1x9'}
+      - {series: 'lockstep_folder_deletions_halted{folder="/shared", instance="west2"}', values: '0x9'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepDeletionsHalted", alertstate="firing"})
         eval_time: 2m
@@ -91,8 +91,8 @@ tests:
   - name: a directory added with lockstep place raises an alert when it is no longer replicated
     interval: 1m
     input_series:
-      - {series: 'lockstep_loose_places{instance="west1"}', values: '1x20'}
-      - {series: 'lockstep_loose_places{instance="west2"}', values: '0x20'}
+      - {series: 'lockstep_folder_loose_places{folder="/shared", instance="west1"}', values: '1x20'}
+      - {series: 'lockstep_folder_loose_places{folder="/shared", instance="west2"}', values: '0x20'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepPlaceLoose", alertstate="firing"})
         eval_time: 11m
@@ -100,10 +100,10 @@ tests:
   - name: file versions that are stored on too few servers raise an alert
     interval: 1m
     input_series:
-      - {series: 'lockstep_contents_with_too_few_holders{instance="west1"}', values: '3x20'}
-      - {series: 'lockstep_contents_with_too_few_holders{instance="west2"}', values: '3x5 0x14'}
-      - {series: 'lockstep_files_without_holder{instance="west1"}', values: '0x20'}
-      - {series: 'lockstep_files_without_holder{instance="west2"}', values: '0x20'}
+      - {series: 'lockstep_folder_contents_with_too_few_holders{folder="/shared", instance="west1"}', values: '3x20'}
+      - {series: 'lockstep_folder_contents_with_too_few_holders{folder="/shared", instance="west2"}', values: '3x5 0x14'}
+      - {series: 'lockstep_folder_files_without_holder{folder="/shared", instance="west1"}', values: '0x20'}
+      - {series: 'lockstep_folder_files_without_holder{folder="/shared", instance="west2"}', values: '0x20'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepTooFewHolders", alertstate="firing"})
         eval_time: 16m
@@ -111,8 +111,8 @@ tests:
   - name: a file that does not fit on a majority of the servers raises an alert
     interval: 1m
     input_series:
-      - {series: 'lockstep_files_without_room{instance="west1"}', values: '1x20'}
-      - {series: 'lockstep_files_without_room{instance="west2"}', values: '0x20'}
+      - {series: 'lockstep_folder_files_without_room{folder="/shared", instance="west1"}', values: '1x20'}
+      - {series: 'lockstep_folder_files_without_room{folder="/shared", instance="west2"}', values: '0x20'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepFilesWaitForRoom", alertstate="firing"})
         eval_time: 6m
@@ -120,12 +120,12 @@ tests:
   - name: files that cannot be written or read raise an alert
     interval: 1m
     input_series:
-      - {series: 'lockstep_unplaceable_entries{instance="west1"}', values: '1x20'}
-      - {series: 'lockstep_unplaceable_entries{instance="west2"}', values: '0x20'}
-      - {series: 'lockstep_unplaceable_entries{instance="west3"}', values: '0x20'}
-      - {series: 'lockstep_unreadable_entries{instance="west1"}', values: '0x20'}
-      - {series: 'lockstep_unreadable_entries{instance="west2"}', values: '2x20'}
-      - {series: 'lockstep_unreadable_entries{instance="west3"}', values: '0x20'}
+      - {series: 'lockstep_folder_unplaceable_entries{folder="/shared", instance="west1"}', values: '1x20'}
+      - {series: 'lockstep_folder_unplaceable_entries{folder="/shared", instance="west2"}', values: '0x20'}
+      - {series: 'lockstep_folder_unplaceable_entries{folder="/shared", instance="west3"}', values: '0x20'}
+      - {series: 'lockstep_folder_unreadable_entries{folder="/shared", instance="west1"}', values: '0x20'}
+      - {series: 'lockstep_folder_unreadable_entries{folder="/shared", instance="west2"}', values: '2x20'}
+      - {series: 'lockstep_folder_unreadable_entries{folder="/shared", instance="west3"}', values: '0x20'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepEntriesFail", alertstate="firing"})
         eval_time: 11m
@@ -133,12 +133,12 @@ tests:
   - name: a nearly full disk raises an alert, but a disk of unknown size or the small disk of a witness does not
     interval: 1m
     input_series:
-      - {series: 'lockstep_free_bytes{instance="west1"}', values: '4000000000x9'}
-      - {series: 'lockstep_free_bytes{instance="west2"}', values: '6000000000x9'}
-      - {series: 'lockstep_free_bytes{instance="west3"}', values: '-1x9'}
-      - {series: 'lockstep_free_bytes{instance="witness"}', values: '900000000x9'}
-      - {series: 'lockstep_disk_bytes{instance="witness"}', values: '1000000000x9'}
-      - {series: 'lockstep_disk_bytes{instance="west1"}', values: '100000000000x9'}
+      - {series: 'lockstep_folder_free_bytes{folder="/shared", instance="west1"}', values: '4000000000x9'}
+      - {series: 'lockstep_folder_free_bytes{folder="/shared", instance="west2"}', values: '6000000000x9'}
+      - {series: 'lockstep_folder_free_bytes{folder="/shared", instance="west3"}', values: '-1x9'}
+      - {series: 'lockstep_folder_free_bytes{folder="/shared", instance="witness"}', values: '900000000x9'}
+      - {series: 'lockstep_folder_disk_bytes{folder="/shared", instance="witness"}', values: '1000000000x9'}
+      - {series: 'lockstep_folder_disk_bytes{folder="/shared", instance="west1"}', values: '100000000000x9'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepDiskFull", alertstate="firing"})
         eval_time: 6m
@@ -146,8 +146,8 @@ tests:
   - name: incomplete inotify watches raise an alert
     interval: 1m
     input_series:
-      - {series: 'lockstep_watch_degraded{instance="west1"}', values: '1x20'}
-      - {series: 'lockstep_watch_degraded{instance="west2"}', values: '0x20'}
+      - {series: 'lockstep_folder_watch_degraded{folder="/shared", instance="west1"}', values: '1x20'}
+      - {series: 'lockstep_folder_watch_degraded{folder="/shared", instance="west2"}', values: '0x20'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepWatchDegraded", alertstate="firing"})
         eval_time: 11m
@@ -155,10 +155,10 @@ tests:
   - name: a reader raises alerts when it reverts changes and when the saved copies grow large
     interval: 1m
     input_series:
-      - {series: 'lockstep_undone_changes{instance="west1"}', values: '2x5 3x9'}
-      - {series: 'lockstep_undone_changes{instance="west2"}', values: '7x15'}
-      - {series: 'lockstep_undone_large{instance="west1"}', values: '0x15'}
-      - {series: 'lockstep_undone_large{instance="west2"}', values: '1x15'}
+      - {series: 'lockstep_folder_undone_changes{folder="/shared", instance="west1"}', values: '2x5 3x9'}
+      - {series: 'lockstep_folder_undone_changes{folder="/shared", instance="west2"}', values: '7x15'}
+      - {series: 'lockstep_folder_undone_large{folder="/shared", instance="west1"}', values: '0x15'}
+      - {series: 'lockstep_folder_undone_large{folder="/shared", instance="west2"}', values: '1x15'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepChangesUndone", alertstate="firing"})
         eval_time: 7m
@@ -169,8 +169,8 @@ tests:
   - name: a history that is pruned before history-age raises an alert
     interval: 1m
     input_series:
-      - {series: 'lockstep_history_pruned_early{instance="west1",limit="none"}', values: '0x9'}
-      - {series: 'lockstep_history_pruned_early{instance="west2",limit="disk"}', values: '1x9'}
+      - {series: 'lockstep_folder_history_pruned_early{folder="/shared", instance="west1",limit="none"}', values: '0x9'}
+      - {series: 'lockstep_folder_history_pruned_early{folder="/shared", instance="west2",limit="disk"}', values: '1x9'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepHistoryPrunedEarly", alertstate="firing"})
         eval_time: 7m
@@ -178,8 +178,8 @@ tests:
   - name: a database that lags raises an alert, but its usual pause does not
     interval: 1m
     input_series:
-      - {series: 'lockstep_database_lag_seconds{instance="west1"}', values: '0+60x20'}
-      - {series: 'lockstep_database_lag_seconds{instance="east1"}', values: '240x20'}
+      - {series: 'lockstep_folder_database_lag_seconds{folder="/shared", instance="west1"}', values: '0+60x20'}
+      - {series: 'lockstep_folder_database_lag_seconds{folder="/shared", instance="east1"}', values: '240x20'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepDatabaseLagging", alertstate="firing"})
         eval_time: 12m
@@ -187,8 +187,8 @@ tests:
   - name: new conflict copies raise an alert, but old conflict copies do not
     interval: 1m
     input_series:
-      - {series: 'lockstep_conflict_copies{instance="west1"}', values: '2x5 3x40'}
-      - {series: 'lockstep_conflict_copies{instance="east1"}', values: '7x50'}
+      - {series: 'lockstep_folder_conflict_copies{folder="/shared", instance="west1"}', values: '2x5 3x40'}
+      - {series: 'lockstep_folder_conflict_copies{folder="/shared", instance="east1"}', values: '7x50'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="LockstepNewConflicts", alertstate="firing"})
         eval_time: 7m

@@ -35,14 +35,15 @@ final class AlertRulesTest {
         assertThat(worthy)
                 .hasSizeGreaterThan(8)
                 .allSatisfy(row -> assertThat(found(METRIC, row))
-                        .anyMatch(metric -> found(METRIC, expressions).contains(metric)));
+                        .anyMatch(metric ->
+                                found(METRIC, expressions).contains(metric.replaceFirst("_(folder_)?", "_folder_"))));
     }
 
     @Test
-    void alertRulesCheckBothNodeAndPerFolderMetrics() throws IOException {
+    void alertRulesCoverEveryFolderOfAServer() throws IOException {
         assertThat(Files.readString(RULES).lines().filter(line -> line.contains("expr:")))
-                .allSatisfy(rule -> assertThat(found(METRIC, rule))
-                        .allMatch(metric -> rule.contains(metric.replaceFirst("_(folder_)?", "_folder_"))));
+                .allSatisfy(rule ->
+                        assertThat(found(METRIC, rule)).allMatch(metric -> metric.startsWith("lockstep_folder_")));
     }
 
     @Test

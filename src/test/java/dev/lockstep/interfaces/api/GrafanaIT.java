@@ -36,7 +36,7 @@ final class GrafanaIT {
                         "eval_time",
                         "1m",
                         "exp_samples",
-                        List.of(Map.of("labels", "{}", "value", 3))))
+                        List.of(Map.of("labels", "{}", "value", 2))))
                 .toList();
         Path file = home.resolve("test.json");
         JsonMapper.shared()
@@ -58,8 +58,7 @@ final class GrafanaIT {
                 .allMatch(target -> target.path("legendFormat").asString().contains("{{folder}}"));
     }
 
-    /// Returns the series of a server with two folders, and of a server whose older version has no per-folder
-    /// metrics.
+    /// Returns the series of a server with two folders.
     private List<Map<String, String>> series() throws Exception {
         List<String> names = new ArrayList<>(List.of("up"));
         try (LoneNode node = new LoneNode(home)) {
@@ -72,7 +71,7 @@ final class GrafanaIT {
         return names.stream()
                 .flatMap(name -> (name.startsWith("lockstep_folder_")
                                 ? Stream.of("instance='new',folder='/srv/a'", "instance='new',folder='/srv/b'")
-                                : Stream.of("instance='new'", "instance='old'"))
+                                : Stream.of("instance='new'"))
                         .map(labels -> Map.of("series", name + "{job='lockstep'," + labels + "}", "values", "1x4")))
                 .toList();
     }
