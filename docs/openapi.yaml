@@ -601,7 +601,7 @@ paths:
         '200':
           description: 'The state of the lock for `acquire` and `renew`, and otherwise the result'
           content: {application/json: {schema: {anyOf: [{$ref: '#/components/schemas/LockState'}, {$ref: '#/components/schemas/LockResult'}]}}}
-        '409': {$ref: '#/components/responses/Error', description: 'A member is too old for locks, too many locks are held, or `record` was sent without the lock'}
+        '409': {$ref: '#/components/responses/Error', description: 'Too many locks are held, or `record` was sent without the lock'}
         '503': {$ref: '#/components/responses/Error', description: 'The cluster has no quorum. The request may still take effect'}
         default: {$ref: '#/components/responses/Error'}
 
@@ -1399,7 +1399,7 @@ paths:
         '200':
           description: The secret, and the servers to which a mirror can connect
           content: {application/json: {schema: {$ref: '#/components/schemas/SharedSecret'}}}
-        '409': {$ref: '#/components/responses/Error', description: 'A member is too old, this node is a reader or witness, or there is no quorum'}
+        '409': {$ref: '#/components/responses/Error', description: 'This node is a reader or witness, or there is no quorum'}
         default: {$ref: '#/components/responses/Error'}
   /v1/access/remove:
     post:
@@ -1846,7 +1846,7 @@ components:
         revision: {type: string}
         node: {type: string}
         who: {type: [string, 'null'], description: 'The person who made the change, if known'}
-        rewind: {type: boolean, description: 'Whether a rewind made the change. Rewinds are not marked while a member runs version 1.1 or older'}
+        rewind: {type: boolean, description: 'Whether a rewind made the change. Rewinds before version 1.2 are not marked'}
         time: {type: [string, 'null'], format: date-time, description: 'The time of the change, according to the clock of the node that made it'}
         placed: {type: [boolean, 'null'], description: Whether this node has written the change to its folder. Always null in the journal}
         target: {type: [string, 'null'], description: The target of a symlink}
@@ -1959,7 +1959,7 @@ components:
         index: {type: integer, description: 'A log index that includes the changes of the other servers, or -1 if these changes are not all committed yet'}
         unsettled: {type: array, items: {type: string}, description: The reasons why the request is still waiting. A guest learns only whether the list is empty}
         absent: {type: array, items: {type: string}, description: Servers that do not respond}
-        older: {type: array, items: {type: string}, description: 'Servers that run an older version of Lockstep. For these servers, the request waits for the whole folder instead of only the path. See upgrading.md'}
+        older: {type: array, items: {type: string}, description: 'Always empty'}
     Cluster:
       type: object
       properties:

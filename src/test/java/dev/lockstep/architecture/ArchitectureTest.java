@@ -174,10 +174,11 @@ class ArchitectureTest {
     }
 
     /// Rewording a message must not change behavior, so code decides by an `ErrorCode`. The test finds searches
-    /// in values that are named like messages, and searches for a phrase. Besides `OlderTexts`, only classes that
-    /// read the messages of the operating system or of a library are exempt.
+    /// in values that are named like messages, and searches for a phrase. Besides `ExitReason`, which reads a
+    /// message that old releases have stored, only classes that read the messages of the operating system or of
+    /// a library are exempt.
     @Test
-    void onlyOlderTextsDecidesByTheWordingOfAMessage() throws IOException {
+    void noCodeDecidesByTheWordingOfAMessage() throws IOException {
         String search = "\\s*\\.(contains|startsWith|endsWith|equals|indexOf|matches)\\(\\s*";
         Pattern matching = Pattern.compile("(?i:message|reason|why|error|problem|refusal|halted)[()]*" + search
                 + "[\"A-Z]|" + search + "\"[^\"]*[a-z] [a-z]");
@@ -187,7 +188,7 @@ class ArchitectureTest {
                 found.add(source.getFileName().toString().replace(".java", ""));
             }
         }
-        assertThat(found).containsOnly("OlderTexts", "NativeLibrary", "PeerChannel", "RocksDatabase");
+        assertThat(found).containsOnly("ExitReason", "NativeLibrary", "PeerChannel", "RocksDatabase");
     }
 
     @Test

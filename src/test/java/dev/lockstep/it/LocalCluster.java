@@ -225,6 +225,16 @@ final class LocalCluster implements AutoCloseable {
         return running().stream().filter(node -> node != leader).toList();
     }
 
+    /// Waits until the cluster's format has been raised, and every state directory has followed it.
+    void awaitNewestFormat() {
+        for (Node node : nodes()) {
+            Await.until(
+                    node.id() + " has the newest format",
+                    Duration.ofMinutes(1),
+                    () -> node.stateFormat().equals("format 5"));
+        }
+    }
+
     /// Waits until a `sync` request has succeeded on all running nodes, no file has changed for 300 ms, and the
     /// folders are identical.
     void awaitSame(Duration atMost) {

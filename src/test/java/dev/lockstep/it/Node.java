@@ -3,6 +3,7 @@ package dev.lockstep.it;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.cluster.members.Peers;
+import dev.lockstep.disk.state.CheckedFile;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import dev.lockstep.interfaces.node.config.NodeConfig;
 import java.io.IOException;
@@ -63,6 +64,15 @@ final class Node {
 
     Path state() {
         return home.resolve(".lockstep").resolve(id);
+    }
+
+    /// Returns the first line of the state directory's version, such as `format 4`.
+    String stateFormat() throws IOException {
+        return CheckedFile.read(state(), "format")
+                .orElseThrow()
+                .lines()
+                .findFirst()
+                .orElseThrow();
     }
 
     /// Returns the address of the HTTP API, as `host:port`.

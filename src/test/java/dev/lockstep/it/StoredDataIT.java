@@ -68,6 +68,7 @@ final class StoredDataIT {
                 requireReportedRecords(node, reported);
                 requireReportedContents(node, reported);
             }
+            cluster.awaitNewestFormat();
             requireDatabaseInUse(cluster, reported);
 
             Files.writeString(cluster.node(2).folder().resolve("before/edited.txt"), "third");
@@ -116,6 +117,7 @@ final class StoredDataIT {
             assertThat(node.httpApi().restore("gone").statusCode()).isEqualTo(200);
             awaitPlaced(node);
             assertThat(node.folder().resolve("gone")).hasContent("bye");
+            cluster.awaitNewestFormat();
             requireSameFolders(cluster);
         }
     }

@@ -27,6 +27,8 @@ import java.util.random.RandomGenerator;
 /// finds or a node proposes is a committed state. In the end, all servers have the same states, and each confirmed
 /// transaction is in the database or in a conflict copy.
 final class DatabaseOracle {
+    static final RelativePath PLAIN_LIST = RelativePath.of(".lockstepplain");
+
     private static final long MILLI_NANOS = 1_000_000;
 
     private final Simulation simulation;
@@ -191,8 +193,9 @@ final class DatabaseOracle {
     }
 
     void proposed(SimulatedMachine machine, Change change) {
-        if (simulation.isUpgraded()
+        if (bytes(machine, PLAIN_LIST).length == 0
                 && change.first() instanceof Change.Put put
+                && !put.entryPath().path().equals(PLAIN_LIST)
                 && put.content() instanceof Content.File file
                 && (!states.containsKey(file.digest())
                         || CompanionFile.of(put.entryPath().name()) != null)) {

@@ -83,14 +83,15 @@ final class DatabaseSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void companionsFromAnOlderReleaseAreFoldedIn(long seed) {
+    void companionsThatWereReplicatedAsFilesAreFoldedIn(long seed) {
         assertDatabaseIsThatOf(
                 1,
                 0,
                 seed,
                 List.of(
-                        at(0, new Happening.UsesDatabase(1, 20, 500, false, false, 70 + (int) seed)),
-                        at(20_000, new Happening.Upgraded())));
+                        at(0, new Happening.Acts(1, new UserStep.SavePlainList("app.db"), 0)),
+                        at(5_000, new Happening.UsesDatabase(1, 20, 500, false, false, 70 + (int) seed)),
+                        at(25_000, new Happening.Acts(1, new UserStep.Remove(DatabaseOracle.PLAIN_LIST), 0))));
     }
 
     @Test

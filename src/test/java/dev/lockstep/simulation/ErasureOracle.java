@@ -8,6 +8,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.CatalogName;
+import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.ErasureTarget;
 import dev.lockstep.cluster.catalog.records.HistoryCommand;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
@@ -95,7 +96,7 @@ final class ErasureOracle {
         HistoryCommand order = process.catalog()
                 .read(view -> new HistoryCommand.OrderErasure(
                         view.erasureProgress().orderIndex(), target, Eraser.record(view, target, by, "")));
-        var _ = process.consensus().propose(order.encode());
+        var _ = process.consensus().propose(process.catalog().encode(new Command.ChangeHistory(order)));
     }
 
     /// Called once for each commit, as soon as any node has applied the commit.

@@ -25,7 +25,7 @@ final class FreshSeeds {
                 + Duration.ofMinutes(Long.getLong("lockstep.soak.minutes", 60)).toNanos();
         List<String> violations = new ArrayList<>();
         for (long seed = first; System.nanoTime() < endNanos; seed += SEEDS_AT_ONCE) {
-            violations.addAll(Soak.run(seed, SEEDS_AT_ONCE, Soak::withAnyOptions));
+            violations.addAll(Soak.run(seed, SEEDS_AT_ONCE, Soak::withAnyOptionsOrUpgrade));
             violations.addAll(Soak.run(seed, SEEDS_AT_ONCE / 10, DatabaseOracle::script));
         }
         assertThat(violations).isEmpty();

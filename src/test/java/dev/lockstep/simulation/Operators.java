@@ -244,7 +244,6 @@ final class Operators {
                         process.consensus(),
                         process.catalog(),
                         process.upkeep().survey(),
-                        true,
                         simulation.time()::nowNanos),
                 order);
     }

@@ -175,8 +175,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         /// @param isKilled whether the wrapper is killed instead of releasing the lock
         record Locks(int machine, long runNanos, boolean isTakeover, boolean isKilled) implements Happening {}
 
-        /// The last member is upgraded to log format 7. Until then, databases are replicated file by file.
-        record Upgraded() implements Happening {}
+        /// A machine that has read only the previous log format is upgraded (see [SimulatedUpgrade]).
+        record Upgraded(int machine) implements Happening {}
 
         /// A [DatabaseProgram] runs.
         ///

@@ -3,7 +3,6 @@ package dev.lockstep.simulation;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HeldLock;
 import dev.lockstep.history.lock.Lease;
 import dev.lockstep.history.lock.LockLeases;
@@ -121,7 +120,7 @@ final class SimulatedLocks {
     }
 
     private void propose(SimulatedProcess node, Command.SwapLock swap, Runnable next) {
-        applied(node, node.consensus().propose(CommandCodec.encode(swap)), next);
+        applied(node, node.consensus().propose(node.catalog().encode(swap)), next);
     }
 
     private void committed(SimulatedProcess node, Runnable next) {

@@ -92,7 +92,7 @@ final class SimulatedOwners {
         for (SimulatedMachine machine : simulation.machines()) {
             SimulatedProcess process = machine.process();
             if (process != null && machine.isRunning()) {
-                var _ = process.consensus().propose(CommandCodec.encode(option));
+                var _ = process.consensus().propose(process.catalog().encode(option));
             }
         }
         simulation.time().at(simulation.time().nowNanos() + RETRY.toNanos(), () -> agree(option));

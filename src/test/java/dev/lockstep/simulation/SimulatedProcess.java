@@ -2,11 +2,9 @@ package dev.lockstep.simulation;
 
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Precedence;
-import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HistoryLimits;
 import dev.lockstep.cluster.consensus.Consensus;
 import dev.lockstep.cluster.consensus.ConsensusStatus.RaftRole;
@@ -143,6 +141,7 @@ final class SimulatedProcess implements DiskProcess {
         if (simulation.hasRestores()) {
             restoreIfHalted();
         }
+        simulation.upgrade().started(this);
         upkeep = new SimulatedUpkeep(this, simulation, consensus, stores);
         if (simulation.operators().isPresent()) {
             upkeep.start();
@@ -156,15 +155,13 @@ final class SimulatedProcess implements DiskProcess {
                 machine.member().node(),
                 machine.nextIncarnation(),
                 transfer(),
-                new Proposer.Cluster(
-                        consensus::propose, () -> simulation.hasTwoSites() ? 64 << 10 : 0, () -> Proposal.CHANGES_MAX),
+                new Proposer.Cluster(consensus::propose, () -> simulation.hasTwoSites() ? 64 << 10 : 0),
                 proposal -> {
                     if (proposal.opensSession()) {
                         machine.sessions().add(proposal.operation().incarnation());
                     }
-                    return CommandCodec.encode(new Command.Propose(proposal));
-                },
-                simulation::isUpgraded);
+                    return simulation.upgrade().encode(new Command.Propose(proposal), stores.catalog());
+                });
         return new FolderReplica(
                 machine.isWitness() ? stores.ofWitness() : stores,
                 link,
@@ -183,6 +180,7 @@ final class SimulatedProcess implements DiskProcess {
     }
 
     private void applied(long logIndex) {
+        simulation.upgrade().applied(machine, catalog());
         simulation.applied(machine, catalog(), logIndex);
         if (copies != null) {
             copies.passed();

@@ -94,7 +94,7 @@ final class SimulatedUpkeep {
         LongFunction<Duration> age =
                 sinceNanos -> Duration.between(Instant.ofEpochSecond(0, sinceNanos), machine.instant());
         this.keeper = new HistoryKeeper(sources, stores.index(), new LogProgress(0), retention, machine, age);
-        this.periods = new HistoryPeriods(process.catalog(), consensus, () -> true, retention, machine, age);
+        this.periods = new HistoryPeriods(process.catalog(), consensus, retention, machine, age);
         this.erasures = new ErasureLoop(
                 new ErasingMember(
                         machine.member(), stores, process.replica(), consensus, search, simulation.time()::nowNanos),

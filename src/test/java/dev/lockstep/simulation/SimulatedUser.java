@@ -169,6 +169,8 @@ final class SimulatedUser {
             case UserStep.Touch(RelativePath path, long mtimeNanos) ->
                 disk.setMtime(disk.existing(root, path, "touch"), mtimeNanos == 0 ? disk.nowNanos() : mtimeNanos);
             case UserStep.SaveRules(String text) -> save(root, RULES, text.getBytes(StandardCharsets.US_ASCII));
+            case UserStep.SavePlainList(String text) ->
+                save(root, DatabaseOracle.PLAIN_LIST, text.getBytes(StandardCharsets.US_ASCII));
             case UserStep.Sneak(RelativePath path, int token) -> sneak(path, token);
         }
     }

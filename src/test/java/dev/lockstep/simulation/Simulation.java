@@ -60,7 +60,7 @@ final class Simulation {
     private final @Nullable Consumer<String> listener;
     private final Set<SimulatedMachine> deaf = new HashSet<>();
     private int unawareNodes;
-    private boolean isUpgraded;
+    private final SimulatedUpgrade upgrade;
     private boolean isSplit;
     private boolean isFoul;
     private boolean isSound;
@@ -93,7 +93,7 @@ final class Simulation {
         this.isOrderCheckedAcrossKill = script.routine().equals(Optional.of(Routine.COPY))
                 && script.lines().stream().anyMatch(line -> line.happening() instanceof Script.Happening.Killed);
         this.listener = listener;
-        this.isUpgraded = !script.has(Script.Happening.Upgraded.class);
+        this.upgrade = new SimulatedUpgrade(this, script);
         this.hasStreams = script.has(Script.Happening.UsesStreams.class);
         this.lagRandom = new Random(setting.seed() * 31 + 11);
         this.transferRandom = new Random(setting.seed() * 31 + 12);
@@ -189,8 +189,8 @@ final class Simulation {
         return simulation;
     }
 
-    boolean isUpgraded() {
-        return isUpgraded;
+    SimulatedUpgrade upgrade() {
+        return upgrade;
     }
 
     List<String> violations() {
@@ -276,6 +276,7 @@ final class Simulation {
         goOnUntil(time.nowNanos() + Duration.ofMillis(500).toNanos());
         endAllFaults();
         awaitIdle();
+        upgrade.judge();
         if (violations.isEmpty() && databases != null) {
             new Oracle(this).judgeNodes();
             databases.judge();
@@ -369,7 +370,7 @@ final class Simulation {
             case Script.Happening.Started(int machine) -> restart(machine(machine));
             case Script.Happening.CutOff(int machine) -> cutOff(machine(machine));
             case Script.Happening.UsesStreams() -> {}
-            case Script.Happening.Upgraded() -> isUpgraded = true;
+            case Script.Happening.Upgraded(int machine) -> upgrade.upgraded(machine);
             case Script.Happening.Healed() -> {
                 isSplit = false;
                 log.heal();

@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
 /// - `-Dlockstep.witness=true`: The cluster consists of two servers and a witness.
 /// - `-Dlockstep.reader=true`: The last machine is a reader.
 /// - `-Dlockstep.all=true`: Each seed chooses its own options at random. Add `-Dlockstep.operators=true` to
-///   include [Operators], or `-Dlockstep.erasures=true` to include erasures.
+///   include [Operators], `-Dlockstep.erasures=true` to include erasures, or `-Dlockstep.upgrade=true` to include
+///   a [SimulatedUpgrade].
 /// - `-Dlockstep.routine=repository`: Every seed runs the named [Routine].
 /// - `-Dlockstep.members=true`: Members join and leave.
 /// - `-Dlockstep.restores=true`: Every seed runs [VmFaults#restoreChangesNothing].
@@ -118,7 +119,7 @@ final class Soak {
             return VmFaults.workOutlastsPowerLoss(seed);
         }
         if (Boolean.getBoolean("lockstep.all")) {
-            return withAnyOptions(seed);
+            return withAnyOptionsOrUpgrade(seed);
         }
         if (IS_OF_ONE_WRITER) {
             return ScriptWriter.ofOneWriter(seed);
@@ -126,6 +127,11 @@ final class Soak {
         Script script = hasTrees(seed) ? ScriptWriter.withTrees(seed, OPTIONS) : ScriptWriter.write(seed, OPTIONS);
         script = Boolean.getBoolean("lockstep.reader") ? script.withReader() : script;
         return Boolean.getBoolean("lockstep.witness") ? script.withWitness() : script;
+    }
+
+    static Script withAnyOptionsOrUpgrade(long seed) {
+        Script script = withAnyOptions(seed);
+        return seed % 19 == 0 || Boolean.getBoolean("lockstep.upgrade") ? SimulatedUpgrade.addedTo(script) : script;
     }
 
     static Script withAnyOptions(long seed) {

@@ -91,6 +91,9 @@ sealed interface UserStep {
     /// Writes `text` to `.lockstepignore`, overwriting the file in place.
     record SaveRules(String text) implements UserStep {}
 
+    /// Saves `.lockstepplain`, which lists the databases that are replicated file by file.
+    record SavePlainList(String text) implements UserStep {}
+
     /// Changes the content of a file without changing its size, and then restores the previous mtime.
     record Sneak(RelativePath path, int token) implements UserStep {}
 }

@@ -25,7 +25,7 @@ public class CodedException extends IOException {
     }
 
     public static CodedException unknownCall(String method) {
-        return new CodedException(ErrorCode.UNKNOWN_CALL, OlderTexts.UNKNOWN_CALL + method);
+        return new CodedException(ErrorCode.UNKNOWN_CALL, "no such call: " + method);
     }
 
     public ErrorCode code() {

@@ -27,20 +27,6 @@ public sealed interface Change {
                 EntryId.ROOT, OptionalInt.empty(), OptionalLong.empty(), Optional.empty(), Optional.empty());
     }
 
-    /// Converts this change to a form that older releases can read, by removing the [Mark] flags. No data is
-    /// lost, but two features are unavailable. A conflict in a generated file then produces a conflict copy, and
-    /// an append replaces the whole file.
-    default Change withoutMarks() {
-        return switch (this) {
-            case Put put -> new Put(put.entryPath(), put.entry(), put.base(), put.content(), put.attributes());
-            case Finish _, Undone _ -> nothing();
-            case Conditional(List<Expected> expected, List<Change> changes) ->
-                new Conditional(
-                        expected, changes.stream().map(Change::withoutMarks).toList());
-            case Move _, Delete _, Release _, SetAttributes _ -> this;
-        };
-    }
-
     /// Edits an existing entry, or creates a new entry.
     ///
     /// @param entry the edited entry; empty for a new entry
@@ -100,13 +86,6 @@ public sealed interface Change {
                 throw new IllegalArgumentException("a move must have at least one entry");
             }
         }
-
-        /// Returns a copy without [Relocation#base], for nodes whose release cannot read that field.
-        public Move withoutBases() {
-            return new Move(relocations.stream()
-                    .map(one -> new Relocation(one.entry(), one.to()))
-                    .toList());
-        }
     }
 
     /// @param base present if the move discards the entry, for example into a recycle bin: the revision that this
@@ -151,16 +130,6 @@ public sealed interface Change {
                 throw new IllegalArgumentException(
                         "a conditional change is empty, is too large, or modifies the same entry twice");
             }
-        }
-
-        /// Returns a copy without the [Expected#changed] conditions, for nodes whose release cannot read that
-        /// field. The copy compares only file contents, so it does not detect changed attributes.
-        public Conditional byContentOnly() {
-            return new Conditional(
-                    expected.stream()
-                            .map(one -> new Expected(one.entryPath(), one.entry(), one.revision()))
-                            .toList(),
-                    changes);
         }
 
         private static List<EntryId> entries(Change change) {

@@ -1,7 +1,6 @@
 package dev.lockstep.base.model;
 
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /// Changes that are proposed to the cluster as one log entry. The changes are applied in order, and each change
 /// succeeds or fails separately.
@@ -20,8 +19,8 @@ public record Proposal(
         String person,
         boolean opensSession) {
     public static final int CHANGES_MAX = 256;
-    /// The maximum number of changes in a proposal that older releases accept too. Fewer changes fit if the paths
-    /// are very long.
+    /// The maximum number of changes that are guaranteed to stay together in one proposal. Fewer changes fit if the
+    /// paths are very long.
     public static final int GROUP_MAX = 64;
     /// The maximum length of the user name in [#person]. A longer name is replaced by an empty string.
     public static final int PERSON_LENGTH_MAX = 255;
@@ -60,25 +59,5 @@ public record Proposal(
         if (changes.isEmpty() || changes.size() > CHANGES_MAX) {
             throw new IllegalArgumentException("invalid number of changes in a proposal: " + changes.size());
         }
-    }
-
-    /// Returns this proposal in a form that older releases can read. See [Change#withoutMarks].
-    public Proposal withoutMarks() {
-        return with(Change::withoutMarks);
-    }
-
-    /// Returns this proposal in a form that release 1.0.0 can read. See [Change.Move#withoutBases].
-    public Proposal withoutMoveBases() {
-        return with(change -> change instanceof Change.Move move ? move.withoutBases() : change);
-    }
-
-    /// Returns this proposal for release 1.1.0, which would show [#REWIND] as a part of the user name.
-    public Proposal withoutRewind() {
-        return new Proposal(operation, changes, contents, clockMillis, person.replace(REWIND, ""), opensSession);
-    }
-
-    private Proposal with(UnaryOperator<Change> conversion) {
-        return new Proposal(
-                operation, changes.stream().map(conversion).toList(), contents, clockMillis, person, opensSession);
     }
 }

@@ -85,6 +85,9 @@ public final class Catalog implements AutoCloseable {
     /// Only the thread that applies commits writes this field, and only while holding the write lock.
     private volatile Summary summary;
 
+    /// The value of [View#format], cached because every command and every proposal needs it.
+    private volatile int highestFormat;
+
     private volatile boolean hasOwnerNumbers;
     private volatile AttributeSelection extendedAttributes = AttributeSelection.NONE;
 
@@ -549,6 +552,20 @@ public final class Catalog implements AutoCloseable {
         return sent;
     }
 
+    /// Returns the cluster's format: the log format that every member can read. It never decreases, and does not
+    /// depend on which members are running. This is the only check that a feature of a newer format needs.
+    public int clusterFormat() {
+        return Math.max(CommandCodec.FORMAT_MIN, highestFormat);
+    }
+
+    /// Encodes a command for the log, in the cluster's format. A node that cannot read this format exits at the
+    /// command, so it never applies a command by older rules than the other nodes.
+    ///
+    /// @throws IllegalArgumentException if the command exceeds a limit
+    public Bytes encode(Command command) {
+        return CommandCodec.encode(command, clusterFormat());
+    }
+
     /// Applies one commit. An invalid command does not cause an exception, but has the result
     /// [Result#UNREADABLE].
     ///
@@ -558,8 +575,9 @@ public final class Catalog implements AutoCloseable {
         if (logIndex > appliedIndex() && format > CommandCodec.FORMAT) {
             throw new UnknownFormat(logIndex, format, CommandCodec.FORMAT);
         }
-        if (format > 1 && read(View::format) < format) {
+        if (format > highestFormat) {
             commit(new OrderedStore.Batch().put(Keys.FORMAT, Bytes.wrap(new byte[] {(byte) format})), summary);
+            highestFormat = format;
         }
         CommandCodec.@Nullable Decoded decoded =
                 CommandCodec.decoded(command, sent).orElse(null);
@@ -582,6 +600,8 @@ public final class Catalog implements AutoCloseable {
             case Command.PermitReplacement(NodeId node, StoreId old) ->
                 put(logIndex, Keys.lostStore(node, old), Bytes.EMPTY);
             case Command.Invite invite -> write(logIndex, Admissions.invite(store.records(), invite));
+            // `apply` has recorded the format, as it does for every command.
+            case Command.RaiseFormat() -> write(logIndex, new OrderedStore.Batch());
             case Command.UseOwnerNumbers() -> {
                 // Set the flag before the applied index advances, so that a thread that waits for that index sees
                 // the flag.
@@ -724,6 +744,7 @@ public final class Catalog implements AutoCloseable {
     }
 
     private void readOptions() {
+        highestFormat = new View(store.records(), summary).format();
         hasOwnerNumbers = store.records().get(Keys.OWNER_NUMBERS) != null;
         Bytes selection = store.records().get(Keys.EXTENDED_ATTRIBUTES);
         extendedAttributes = AttributeSelection.of(selection == null ? 0 : selection.at(0));

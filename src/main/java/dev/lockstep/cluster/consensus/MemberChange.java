@@ -48,7 +48,7 @@ public record MemberChange(Member member, Standing standing, List<StoreId> stayi
         LEARNER,
         /// The member is a learner that is not promoted to a voter when it has caught up.
         READER,
-        /// The member is a reader whose changes are replicated. Older versions treat it as a [#READER].
+        /// The member is a reader whose changes are replicated.
         WRITING_READER,
         VOTER,
         /// The member votes but has no copy of the folder. If a witness is elected as the leader, it hands over

@@ -114,8 +114,7 @@ public final class NetworkLink {
         peersRate = OptionalLong.of(bytesPerSecond);
     }
 
-    /// Returns whether the peer answered the last compressed call. Older versions do not support compressed
-    /// calls.
+    /// Returns whether the peer answered the last compressed call. A machine without Zstandard does not.
     public boolean takesCompressed() {
         return takesCompressed;
     }

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 /// @param logIndex the commit index at the time the removal was requested
 /// @param answering the voters that respond
 /// @param holdings what each remaining server has reported about missing copies. A server is omitted if it does
-///     not respond, or if its version is too old for this report
+///     not respond
 public record Departure(
         MemberList members, Member leaving, long logIndex, Set<NodeId> answering, Map<NodeId, Holdings> holdings) {
     public Departure {
@@ -37,8 +37,8 @@ public record Departure(
         /// Asks `server` which file contents would lack copies after the node `leaving` has left. The request
         /// also makes the server copy those contents.
         ///
-        /// @return empty if the server runs a version that does not support this count
-        Optional<Holdings> without(NodeId leaving, NodeId server) throws InterruptedException;
+        /// @return [Holdings#UNKNOWN] if the server does not answer
+        Holdings without(NodeId leaving, NodeId server) throws InterruptedException;
     }
 
     /// One server's count of the file contents that would lack copies after the voter has left.
@@ -63,7 +63,7 @@ public record Departure(
         Map<NodeId, Holdings> holdings = new TreeMap<>();
         for (Member server : members.servers()) {
             if (!server.equals(leaving) && answering.contains(server.node())) {
-                survey.without(leaving.node(), server.node()).ifPresent(one -> holdings.put(server.node(), one));
+                holdings.put(server.node(), survey.without(leaving.node(), server.node()));
             }
         }
         return new Departure(members, leaving, logIndex, answering, holdings);

@@ -5,7 +5,6 @@ import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.consensus.Consensus;
 import dev.lockstep.cluster.consensus.MemberList;
 import java.io.IOException;
@@ -36,11 +35,6 @@ public record Handover(
         if (from.equals(to) || !MemberList.has(members.servers(), voter.store())) {
             throw new IOException("name a server that votes, and then the reader that takes over its vote; see"
                     + " `lockstep members`");
-        }
-        List<NodeId> older = members.unableToRead(CommandCodec.REMOVALS);
-        if (!older.isEmpty() || !members.formats().mayPropose(CommandCodec.REMOVALS)) {
-            throw new IOException("a vote can be transferred only when all members run this version of Lockstep:"
-                    + (older.isEmpty() ? " start the members that are offline" : " first upgrade " + older));
         }
         requireRunning(from);
         if (members.isReader(to) && !questions.isSelf(to) && report(to).hasCatchingUp()) {

@@ -95,7 +95,7 @@ public record JoinAnswers(
     /// Compares each file and directory that a joining node has listed with the cluster's catalog.
     private Wire.PlanAnswer plan(Wire.PlanRequest request) throws IOException {
         requireInvited(Messages.copy(request.getSecret()));
-        Optional<IgnoreRules> rules = request.getKnowsIgnored() ? agreedRules() : Optional.empty();
+        Optional<IgnoreRules> rules = agreedRules();
         IgnoreRules applied = rules.orElse(IgnoreRules.NONE);
         Wire.PlanAnswer.Builder answer = Wire.PlanAnswer.newBuilder()
                 .setEntries(catalog.read(Catalog.View::entries))
@@ -202,7 +202,7 @@ public record JoinAnswers(
     }
 
     private void requireReading(Member newcomer, int format) throws Refused {
-        if (Math.max(1, format) < members.formats().required()) {
+        if (format < catalog.clusterFormat()) {
             throw new Refused(newcomer.node() + " runs a version of Lockstep that cannot read the log of this cluster:"
                     + " install " + Build.TEXT + " on that node");
         }
@@ -266,8 +266,6 @@ public record JoinAnswers(
         }
         if (standing == Standing.WITNESS) {
             requireTwoServers(newcomer.node());
-            // The other server may run a version that does not support witnesses.
-            members.lead();
         }
         boolean writes = standing == Standing.READER && asking.getWrites();
         members.change(new MemberChange(newcomer, writes ? Standing.WRITING_READER : standing));

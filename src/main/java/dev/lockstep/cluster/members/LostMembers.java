@@ -5,7 +5,6 @@ import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.consensus.ratis.RatisConsensus;
 import dev.lockstep.disk.state.CheckedFile;
 import dev.lockstep.disk.state.DurableFiles;
@@ -102,9 +101,7 @@ public final class LostMembers {
                 for (Member lost : members) {
                     cluster.decide(new Command.PermitReplacement(lost.node(), lost.store()));
                 }
-                if (cluster.formats().mayPropose(CommandCodec.RECOVERIES)) {
-                    cluster.decide(new Command.NoteRecovery(recovery.orElseThrow()));
-                }
+                cluster.decide(new Command.NoteRecovery(recovery.orElseThrow()));
                 Files.deleteIfExists(state.resolve(FILE));
             } catch (IOException notNow) {
                 log.atWarn()

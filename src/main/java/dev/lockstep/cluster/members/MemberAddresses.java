@@ -3,7 +3,6 @@ package dev.lockstep.cluster.members;
 import dev.lockstep.base.failure.Causes;
 import dev.lockstep.base.failure.CodedException;
 import dev.lockstep.base.failure.ErrorCode;
-import dev.lockstep.base.failure.OlderTexts;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.LostStore;
@@ -148,7 +147,7 @@ public final class MemberAddresses {
         Map<StoreId, String> cloned = take(received, calls);
         Optional<String> original = caller.store().map(cloned::get);
         if (original.isPresent()) {
-            throw new CodedException(ErrorCode.CLONE, OlderTexts.CLONE + original.get(), original.get());
+            throw new CodedException(ErrorCode.CLONE, "a node with this key runs at " + original.get(), original.get());
         }
         return all();
     }

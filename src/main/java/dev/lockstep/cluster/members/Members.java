@@ -8,7 +8,6 @@ import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.consensus.Consensus;
 import dev.lockstep.cluster.consensus.MemberChange;
 import dev.lockstep.cluster.consensus.MemberList;
@@ -47,7 +46,6 @@ public final class Members implements FoundingAnswers.MemberView {
     private final PeerQuestions questions;
     private final InstantSource clock;
     private final LostMembers lost;
-    private final Formats formats;
     private final KeyRenewal renewal;
 
     /// @param state the node's state directory
@@ -67,7 +65,6 @@ public final class Members implements FoundingAnswers.MemberView {
         this.addresses = addresses;
         this.questions = new PeerQuestions(self, calls, this::all, this::all);
         this.clock = clock;
-        this.formats = new Formats(self, consensus::members, catalog);
         this.lost = LostMembers.read(state);
         this.renewal = new KeyRenewal(self, this, state);
         lost.enter(this);
@@ -129,15 +126,8 @@ public final class Members implements FoundingAnswers.MemberView {
         return stores;
     }
 
-    public Formats formats() {
-        return formats;
-    }
-
-    /// Returns the members that are known to be unable to read the command format `format`. This method queries
-    /// the members and blocks.
-    public List<NodeId> unableToRead(int format) throws InterruptedException {
-        formats.ask(questions);
-        return formats.olderThan(format).stream().map(Member::node).toList();
+    public FormatRaise formatRaise() {
+        return new FormatRaise(self.node(), consensus, catalog, peer -> questions.readableFormat(peer, READ_TIMEOUT));
     }
 
     /// Returns the operations that prepare for taking a voter's machine away.
@@ -194,10 +184,8 @@ public final class Members implements FoundingAnswers.MemberView {
     }
 
     List<String> remove(RemovalRun.Order order, Departure.Survey survey) throws IOException, InterruptedException {
-        formats.ask(questions);
-        boolean isRecorded = formats.mayPropose(CommandCodec.REMOVALS);
         RemovalRun run = new RemovalRun(
-                new RemovalRun.Context(self.node(), consensus, catalog, survey, isRecorded, System::nanoTime), order);
+                new RemovalRun.Context(self.node(), consensus, catalog, survey, System::nanoTime), order);
         for (Optional<Duration> pause = run.round(); pause.isPresent(); pause = run.round()) {
             Thread.sleep(pause.get());
         }
@@ -273,12 +261,6 @@ public final class Members implements FoundingAnswers.MemberView {
         addresses.correct(required(node).store(), now);
     }
 
-    void lead() throws IOException, InterruptedException {
-        if (!self.node().equals(consensus.status().leader())) {
-            transferLeadership(self.node());
-        }
-    }
-
     public void transferLeadership(NodeId to) throws IOException, InterruptedException {
         if (witness().equals(Optional.of(to))) {
             throw new IOException(to + " is a witness and cannot be made the leader: specify a server");
@@ -324,7 +306,7 @@ public final class Members implements FoundingAnswers.MemberView {
 
     /// Proposes a command, and blocks until this node's catalog has applied it. Retries during an election.
     public void decide(Command command) throws IOException, InterruptedException {
-        awaitApplied(patiently(() -> Futures.await(consensus.propose(CommandCodec.encode(command)), CHANGE_TIMEOUT)));
+        awaitApplied(patiently(() -> Futures.await(consensus.propose(catalog.encode(command)), CHANGE_TIMEOUT)));
     }
 
     private void awaitApplied(long logIndex) throws InterruptedException {

@@ -52,9 +52,11 @@ public record PeerQuestions(Member self, PeerCalls calls, Supplier<List<Member>>
         }
     }
 
-    public boolean hasCommittedAll(NodeId peer, Duration timeout) throws IOException, InterruptedException {
-        Wire.NodeReport report = report(peer, timeout);
-        return report.getPending() == 0 && !report.getIsFindingMore();
+    /// Asks a member for the newest log format that it can read.
+    public CompletableFuture<Integer> readableFormat(NodeId peer, Duration timeout) {
+        return call(peer, REPORT, Bytes.EMPTY, timeout)
+                .thenApply(report ->
+                        Messages.decode(Wire.NodeReport.parser(), report).getReadsFormat());
     }
 
     Wire.NodeReport report(NodeId peer, Duration timeout) throws IOException, InterruptedException {

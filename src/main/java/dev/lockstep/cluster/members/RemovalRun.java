@@ -6,7 +6,6 @@ import dev.lockstep.base.model.StoreId;
 import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.VoterRemoval;
 import dev.lockstep.cluster.consensus.Consensus;
 import dev.lockstep.cluster.consensus.MemberChange;
@@ -40,9 +39,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A run can also transfer the member's vote to a reader, which is called the *heir*. The heir is promoted before
 /// step 2, step 3 is skipped, and step 4 makes the member a reader instead of removing it.
-///
-/// Removals are recorded in the catalog only if all members can read log format 6. Otherwise, only the leader's
-/// check in step 4 protects against concurrent removals.
 public final class RemovalRun {
     private static final Duration QUEUE_PATIENCE = Duration.ofSeconds(70);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -67,15 +63,9 @@ public final class RemovalRun {
 
     /// The components that a removal needs from the node on which it runs.
     ///
-    /// @param isRecorded whether all members can read [Command.StepRemoval]
     /// @param clock a monotonic clock in nanoseconds
     public record Context(
-            NodeId self,
-            Consensus consensus,
-            Catalog catalog,
-            Departure.Survey survey,
-            boolean isRecorded,
-            LongSupplier clock) {}
+            NodeId self, Consensus consensus, Catalog catalog, Departure.Survey survey, LongSupplier clock) {}
 
     /// A request to remove a member.
     ///
@@ -186,7 +176,7 @@ public final class RemovalRun {
         if (isGone()) {
             return then(null);
         }
-        Optional<String> obstacle = context.isRecorded() ? obstacle() : Optional.empty();
+        Optional<String> obstacle = obstacle();
         if (obstacle.isPresent() && hasPassed(orderedNanos, QUEUE_PATIENCE)) {
             throw new IOException(leaving.node() + " stays a member for now, because " + obstacle.get() + "."
                     + " Membership changes are made one at a time: repeat the command later");
@@ -196,7 +186,7 @@ public final class RemovalRun {
         }
         requireAnotherServer();
         Phase first = order.heir().isPresent() ? this::promoteHeir : this::beginSurvey;
-        return context.isRecorded() ? record(own, first) : then(first);
+        return record(own, first);
     }
 
     private Optional<String> obstacle() {
@@ -292,12 +282,10 @@ public final class RemovalRun {
     }
 
     private void releaseTurn() {
-        if (context.isRecorded()) {
-            // The result is ignored. If this proposal is lost, the next removal is merely delayed until a
-            // timeout (see RemovalQueue).
-            var _ = consensus.propose(CommandCodec.encode(
-                    new Command.StepRemoval(seen.orElseThrow().logIndex(), own.at(VoterRemoval.Stage.GIVEN_UP))));
-        }
+        // The result is ignored. If this proposal is lost, the next removal is merely delayed until a timeout (see
+        // RemovalQueue).
+        var _ = consensus.propose(context.catalog()
+                .encode(new Command.StepRemoval(seen.orElseThrow().logIndex(), own.at(VoterRemoval.Stage.GIVEN_UP))));
     }
 
     // --- transferring the vote ---
@@ -370,9 +358,7 @@ public final class RemovalRun {
                 order.renewal().successor());
         MemberChange change = new MemberChange(leaving, MemberChange.Standing.GONE, staying);
         Phase barred = () -> handOver(consensus.members().servers(), () -> change(change));
-        return context.isRecorded()
-                ? record(decided, barred)
-                : decide(new Command.PermitReplacement(leaving.node(), leaving.store()), barred);
+        return record(decided, barred);
     }
 
     /// Transfers leadership before the leader is removed, so that no election is needed.
@@ -410,7 +396,7 @@ public final class RemovalRun {
     }
 
     private Duration decide(Command command, Phase applied) {
-        return whenApplied(() -> consensus.propose(CommandCodec.encode(command)), applied);
+        return whenApplied(() -> consensus.propose(context.catalog().encode(command)), applied);
     }
 
     /// Sends a request that returns a log index. Once this node's catalog has applied that index, the run

@@ -71,7 +71,7 @@ public final class StateDirectory implements AutoCloseable {
                     lock(home.folder(), machine, "folder", ": give each node its own folder with --folder");
             StateDirectory opened = new StateDirectory(home.state(), files, stateLock, folderLock);
             opened.prepare();
-            StateFormat.raise(files, home.state(), StateFormat.USUAL);
+            StateFormat.raise(files, home.state(), StateFormat.OLDEST_WRITTEN);
             return opened;
         } catch (IOException | StartRefused failed) {
             stateLock.close();
@@ -167,26 +167,13 @@ public final class StateDirectory implements AutoCloseable {
         return last + 1;
     }
 
-    /// Raises the format version of the state directory when the cluster switches to numeric owners. Older
-    /// releases would misread such owners, and the new version makes them refuse to start. Only the first call
-    /// writes to the disk.
+    /// Raises the format version of the state directory to the one that belongs to the cluster's format. Releases
+    /// that would misread the directory then refuse to start. Only a call that raises the version writes to
+    /// the disk.
     ///
     /// @throws UncheckedIOException if the version cannot be written
-    public void useOwnerNumbers() {
-        raiseFormat(StateFormat.OWNER_NUMBERS);
-    }
-
-    /// Like [#useOwnerNumbers], for a cluster that replicates extended attributes.
-    public void useExtendedAttributes() {
-        raiseFormat(StateFormat.EXTENDED_ATTRIBUTES);
-    }
-
-    /// Like [#useOwnerNumbers], for a cluster that replicates the images of SQLite databases.
-    public void useDatabases() {
-        raiseFormat(StateFormat.DATABASES);
-    }
-
-    private void raiseFormat(int version) {
+    public void followClusterFormat(int clusterFormat) {
+        int version = StateFormat.of(clusterFormat);
         try {
             if (raisedFormat < version) {
                 StateFormat.raise(files, path, version);

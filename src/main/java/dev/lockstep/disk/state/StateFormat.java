@@ -8,26 +8,27 @@ import java.util.regex.Pattern;
 
 /// The format version of a state directory. The file `format` contains the version number and the release that
 /// first wrote that version. Early builds did not write this file, so their state directories are recognized by
-/// the data in them. Raise [#NEWEST] with every format change that older releases would misread.
+/// the data in them.
+///
+/// The version follows the cluster's format, so a server can return to the previous release until that format is
+/// raised. Store nothing that the previous release would misread before then.
 final class StateFormat {
     private static final String FILE = "format";
-    static final int USUAL = 1;
-    /// The format version for clusters that replicate numeric owners. In this format, the catalog and the folder
-    /// index may contain root's numeric id, and the setgid and sticky bits of directories.
-    static final int OWNER_NUMBERS = 2;
+    /// The version of release 1.2.0, which belongs to log format 7. This release opens all older versions, but
+    /// may store data that only version 4 allows.
+    static final int OLDEST_WRITTEN = 4;
 
-    /// The format version for clusters that replicate extended attributes. In this format, the records of the
-    /// folder index may contain such attributes.
-    static final int EXTENDED_ATTRIBUTES = 3;
-
-    /// The format version once a SQLite database is replicated as an image. Its index record no longer describes
-    /// its bytes.
-    static final int DATABASES = 4;
-
-    private static final int NEWEST = DATABASES;
+    private static final int NEWEST = 5;
+    /// The log format to which [#NEWEST] belongs.
+    private static final int NEWEST_LOG_FORMAT = 8;
     private static final Pattern FORM = Pattern.compile("format (\\d{1,9})\nbuild (.*)\n");
 
     private StateFormat() {}
+
+    /// Returns the version that belongs to a cluster's format.
+    static int of(int clusterFormat) {
+        return clusterFormat >= NEWEST_LOG_FORMAT ? NEWEST : OLDEST_WRITTEN;
+    }
 
     /// Checks the version without writing anything.
     ///

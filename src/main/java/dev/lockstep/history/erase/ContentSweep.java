@@ -5,7 +5,6 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Proposal;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.disk.content.CopyLeases;
 import dev.lockstep.disk.content.ErasableContents;
 import dev.lockstep.disk.index.Codec;
@@ -130,7 +129,7 @@ final class ContentSweep {
         }
         if (needsFencing) {
             revocations.forEach(one -> {
-                var _ = member.consensus().propose(CommandCodec.encode(new Command.Propose(one)));
+                var _ = member.consensus().propose(member.stores().catalog().encode(new Command.Propose(one)));
             });
         }
     }

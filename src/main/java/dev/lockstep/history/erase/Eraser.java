@@ -6,14 +6,13 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
+import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.Erasure;
 import dev.lockstep.cluster.catalog.records.ErasureProgress;
 import dev.lockstep.cluster.catalog.records.ErasureTarget;
 import dev.lockstep.cluster.catalog.records.HistoryCommand;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.consensus.Consensus;
-import dev.lockstep.cluster.members.Members;
 import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.Workspace;
 import dev.lockstep.history.query.ReadPoint;
@@ -23,11 +22,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// Computes what an erasure would remove, and starts erasures by writing a command to the log. Thread-safe; the
 /// methods block.
-public record Eraser(NodeId self, Catalog catalog, Consensus consensus, Members members, Workspace workspace) {
+public record Eraser(NodeId self, Catalog catalog, Consensus consensus, Workspace workspace) {
     /// How long to wait for a quorum, and for an earlier erasure to finish removing records from the catalog.
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -97,12 +95,6 @@ public record Eraser(NodeId self, Catalog catalog, Consensus consensus, Members 
         if (target.plannedIndex() > catalog.appliedIndex()) {
             return new ReadResult.Missing<>("the log has not reached index " + target.plannedIndex() + " yet");
         }
-        List<NodeId> older = members.unableToRead(CommandCodec.HISTORY_COMMANDS);
-        if (!older.isEmpty()) {
-            return new ReadResult.Unfit<>("the version of Lockstep on "
-                    + older.stream().map(NodeId::value).collect(Collectors.joining(", "))
-                    + " does not support erasure; upgrade it first");
-        }
         HistoryRecord.Signature by = new HistoryRecord.Signature(self, System.currentTimeMillis());
         Erasure erasure = catalog.walk(view -> record(view, target, by, person));
         Optional<Long> ordered =
@@ -139,7 +131,8 @@ public record Eraser(NodeId self, Catalog catalog, Consensus consensus, Members 
         ErasureProgress before = catalog.read(Catalog.View::erasureProgress);
         if (find(erasure).isEmpty() && before.target().isEmpty()) {
             var _ = Futures.tryAwait(
-                    consensus.propose(new HistoryCommand.OrderErasure(before.orderIndex(), target, erasure).encode()),
+                    consensus.propose(catalog.encode(new Command.ChangeHistory(
+                            new HistoryCommand.OrderErasure(before.orderIndex(), target, erasure)))),
                     PATIENCE);
         }
         return find(erasure);
@@ -155,7 +148,7 @@ public record Eraser(NodeId self, Catalog catalog, Consensus consensus, Members 
 
     public List<NodeId> unfinished() {
         ErasureProgress progress = catalog.read(Catalog.View::erasureProgress);
-        return members.all().stream()
+        return consensus.members().all().stream()
                 .filter(member -> !progress.isFinishedOn(member))
                 .map(Member::node)
                 .sorted()

@@ -3,6 +3,7 @@ package dev.lockstep.history.erase;
 import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.base.failure.Causes;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.ErasureProgress;
 import dev.lockstep.disk.content.CopyLeases;
 import dev.lockstep.disk.index.HistoryNotes;
@@ -79,8 +80,8 @@ public final class ErasureLoop {
             return pause;
         }
         if (!progress.isFinishedOn(member.self())) {
-            var _ = member.consensus()
-                    .propose(progress.confirmationBy(member.self()).encode());
+            Command confirmation = new Command.ChangeHistory(progress.confirmationBy(member.self()));
+            var _ = member.consensus().propose(member.stores().catalog().encode(confirmation));
         }
         return IDLE;
     }

@@ -2,6 +2,7 @@ package dev.lockstep.history.erase;
 
 import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.ErasureProgress;
 import dev.lockstep.cluster.catalog.records.HistoryCommand;
 import dev.lockstep.cluster.consensus.Consensus;
@@ -53,6 +54,6 @@ final class RecordErasure {
 
     private void propose(Workspace.Scope scope, ErasureParts parts, HistoryCommand.EraseRecords part) {
         FailPoint.ERASING_RECORDS.pass();
-        job = new Job(scope, parts, part, consensus.propose(part.encode()));
+        job = new Job(scope, parts, part, consensus.propose(catalog.encode(new Command.ChangeHistory(part))));
     }
 }

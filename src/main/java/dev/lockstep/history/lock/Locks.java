@@ -6,12 +6,9 @@ import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HeldLock;
 import dev.lockstep.cluster.catalog.records.LockRun;
 import dev.lockstep.cluster.consensus.Consensus;
-import dev.lockstep.cluster.members.Members;
-import dev.lockstep.cluster.members.PeerQuestions;
 import dev.lockstep.history.query.LogProgress;
 import dev.lockstep.history.query.ReadPoint;
 import java.io.IOException;
@@ -25,14 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /// Serves the requests for cluster locks on one node. It reads the catalog, lets [LockLeases] decide, and proposes
 /// the resulting commands. Thread-safe; the methods block.
-public record Locks(
-        Catalog catalog,
-        Consensus consensus,
-        LogProgress progress,
-        LockHandover files,
-        Members members,
-        PeerQuestions questions,
-        LockLeases leases) {
+public record Locks(Catalog catalog, Consensus consensus, LogProgress progress, LockHandover files, LockLeases leases) {
+
     public static final Duration SWEEP_EVERY = Duration.ofSeconds(2);
 
     private static final Duration SWAP_TIMEOUT = Duration.ofSeconds(4);
@@ -72,7 +63,7 @@ public record Locks(
     /// Acquires a lock or renews its lease, without waiting for another holder.
     ///
     /// @param period if the job has run within this period, the lock is not acquired; zero for an ordinary lock
-    /// @throws IOException if a member is too old for locks, or if too many locks are held
+    /// @throws IOException if too many locks are held
     public LockState claim(LockLeases.LockClaim claim, Duration period) throws IOException, InterruptedException {
         catchUp();
         for (int swaps = 0; ; swaps++) {
@@ -83,20 +74,14 @@ public record Locks(
                 return state;
             }
             if (lock.isEmpty()) {
-                requireUsable();
+                requireBelowLimit();
             }
             propose(next.get());
         }
     }
 
-    private void requireUsable() throws IOException, InterruptedException {
-        if (!members.formats().mayPropose(CommandCodec.LOCKS)) {
-            members.formats().ask(questions);
-        }
-        Optional<String> obstacle = members.formats().obstacle(CommandCodec.LOCKS, "locks");
-        if (obstacle.isPresent()) {
-            throw new IOException(obstacle.get());
-        }
+    private void requireBelowLimit() throws IOException {
+
         if (catalog.read(view -> view.locks().isFull())) {
             throw new IOException(HeldLock.COUNT_MAX + " locks are held, which is the limit; see `lockstep locks`");
         }
@@ -143,7 +128,8 @@ public record Locks(
     public void sweep() throws InterruptedException {
         NodeId self = files.barrier().self();
         Predicate<NodeId> isGone = node -> self.equals(consensus.status().leader())
-                && members.all().stream().noneMatch(member -> member.node().equals(node));
+                && consensus.members().all().stream()
+                        .noneMatch(member -> member.node().equals(node));
         try {
             for (Command.SwapLock swap :
                     leases.expire(catalog.read(view -> view.locks().all()), isGone)) {
@@ -166,7 +152,7 @@ public record Locks(
     }
 
     private void propose(Command.SwapLock swap) throws NoQuorum, InterruptedException {
-        Optional<Long> logIndex = Futures.tryAwait(consensus.propose(CommandCodec.encode(swap)), SWAP_TIMEOUT);
+        Optional<Long> logIndex = Futures.tryAwait(consensus.propose(catalog.encode(swap)), SWAP_TIMEOUT);
         if (logIndex.isEmpty() || !progress.await(logIndex.get(), SWAP_TIMEOUT)) {
             throw new NoQuorum();
         }

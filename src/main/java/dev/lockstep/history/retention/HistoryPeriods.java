@@ -2,6 +2,7 @@ package dev.lockstep.history.retention;
 
 import dev.lockstep.base.model.Retention;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.FolderSize;
 import dev.lockstep.cluster.catalog.records.HistoryCommand;
 import dev.lockstep.cluster.catalog.records.PeakSizes;
@@ -12,7 +13,6 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
 /// class proposes the start of each new period. The length of a period is a fraction of the leader's
 /// `history-age` setting, and downtime does not count. Only one thread may call [#round].
 ///
-/// The first period needs log format 6, which release 1.0.0 cannot read. The first period therefore begins only
-/// once the folder approaches the fixed history limits of that release. Later periods begin only while the folder
-/// is smaller than its recorded peak size, so that an idle folder adds nothing to the log.
+/// The first period begins once the folder approaches the fixed limits that the history has until then. Later
+/// periods begin only while the folder is smaller than its recorded peak size, so that an idle folder adds nothing
+/// to the log.
 public final class HistoryPeriods {
     /// The catalog starts to track the folder's peak size when the folder exceeds one fifth of the default
     /// history size or of the maximum number of records.
@@ -34,24 +34,20 @@ public final class HistoryPeriods {
 
     private final Catalog catalog;
     private final Consensus consensus;
-    private final BooleanSupplier isReadByAll;
     private final Supplier<Retention> retention;
     private final InstantSource clock;
     private final LongFunction<Duration> age;
     private CompletableFuture<Void> proposed = CompletableFuture.completedFuture(null);
 
-    /// @param isReadByAll reports whether every member can read a [HistoryCommand]
     /// @param age returns how long ago a timestamp was, as in [HistoryKeeper]
     public HistoryPeriods(
             Catalog catalog,
             Consensus consensus,
-            BooleanSupplier isReadByAll,
             Supplier<Retention> retention,
             InstantSource clock,
             LongFunction<Duration> age) {
         this.catalog = catalog;
         this.consensus = consensus;
-        this.isReadByAll = isReadByAll;
         this.retention = retention;
         this.clock = clock;
         this.age = age;
@@ -63,20 +59,21 @@ public final class HistoryPeriods {
     public void round() {
         if (proposed.isDone()) {
             catalog.read(this::next)
-                    .filter(_ ->
-                            consensus.status().role() == ConsensusStatus.RaftRole.LEADER && isReadByAll.getAsBoolean())
+                    .filter(_ -> consensus.status().role() == ConsensusStatus.RaftRole.LEADER)
                     .ifPresent(this::propose);
         }
     }
 
     private void propose(HistoryCommand.BeginPeriod command) {
-        proposed = consensus.propose(command.encode()).thenAccept(logIndex -> {
-            if (command.number() == 1) {
-                log.atInfo()
-                        .addKeyValue("logIndex", logIndex)
-                        .log("the history limits now depend on the peak size of the folder");
-            }
-        });
+        proposed = consensus
+                .propose(catalog.encode(new Command.ChangeHistory(command)))
+                .thenAccept(logIndex -> {
+                    if (command.number() == 1) {
+                        log.atInfo()
+                                .addKeyValue("logIndex", logIndex)
+                                .log("the history limits now depend on the peak size of the folder");
+                    }
+                });
     }
 
     private Optional<HistoryCommand.BeginPeriod> next(Catalog.View view) {

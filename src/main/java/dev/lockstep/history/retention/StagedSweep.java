@@ -6,7 +6,6 @@ import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Proposal;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.Session;
 import dev.lockstep.disk.content.CopyLeases;
 import dev.lockstep.replication.transfer.Holders;
@@ -173,7 +172,7 @@ public final class StagedSweep {
         Session open = session(node);
         if (open.isRevocable()) {
             var _ = cluster.propose()
-                    .apply(CommandCodec.encode(new Command.Propose(Proposal.revoking(node, open.incarnation()))));
+                    .apply(parts.catalog().encode(new Command.Propose(Proposal.revoking(node, open.incarnation()))));
         }
     }
 

@@ -41,7 +41,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -83,7 +82,6 @@ public final class Rewinder {
     private final ContentStore store;
     private final FolderReplica replica;
     private final ContentPreparation contents;
-    private final BooleanSupplier readsLastChange;
     private final Workspace workspace;
     private final Semaphore running = new Semaphore(1);
 
@@ -93,15 +91,12 @@ public final class Rewinder {
 
     private Optional<Wish> previewed = Optional.empty();
 
-    /// @param readsLastChange reports whether all members support the log format that
-    ///     [dev.lockstep.base.model.Change.Expected#changed] needs
     public Rewinder(
             Catalog catalog,
             ReadPoint readPoint,
             ContentSearch search,
             FolderReplica replica,
             Edits edits,
-            BooleanSupplier readsLastChange,
             Workspace workspace) {
         this.workspace = workspace;
         this.entries = workspace.set(Codec.ENTRY, Workspace.SCOPE_MEMORY_MAX);
@@ -111,7 +106,6 @@ public final class Rewinder {
         this.store = edits.store();
         this.replica = replica;
         this.contents = edits.contents();
-        this.readsLastChange = readsLastChange;
     }
 
     /// A request for a rewind.
@@ -405,13 +399,12 @@ public final class Rewinder {
                 throws IOException, InterruptedException, TimeoutException {
             List<Rewind.Reversal> steps = batch.steps();
             List<Future<Prepared>> prepared = batch.prepared();
-            boolean hasLastChange = readsLastChange.getAsBoolean();
             for (int i = 0; i < steps.size() && !isLarge(steps.get(i)); i++) {
                 await(prepared.get(i));
             }
             List<Future<Optional<Outcome>>> outcomes = new ArrayList<>();
             for (int i = 0; i < steps.size(); i++) {
-                outcomes.add(propose(steps.get(i), await(prepared.get(i)), hasLastChange));
+                outcomes.add(propose(steps.get(i), await(prepared.get(i))));
             }
             return outcomes;
         }
@@ -448,8 +441,7 @@ public final class Rewinder {
                     () -> contents.prepare(file, step.paths().getFirst(), System.nanoTime() + patience.toNanos()));
         }
 
-        private CompletableFuture<Optional<Outcome>> propose(
-                Rewind.Reversal step, Prepared prepared, boolean hasLastChange) {
+        private CompletableFuture<Optional<Outcome>> propose(Rewind.Reversal step, Prepared prepared) {
             Optional<String> obstacle = step.content()
                     .flatMap(_ -> replica.obstacleToRestoring(step.paths().getFirst(), rewind::earlier));
             if (obstacle.isPresent()) {
@@ -457,13 +449,7 @@ public final class Rewinder {
             }
             return switch (prepared) {
                 case Prepared.Ready(Optional<Bytes> inline) ->
-                    replica.propose(
-                                    step.paths(),
-                                    hasLastChange
-                                            ? step.change()
-                                            : step.change().byContentOnly(),
-                                    inline,
-                                    person)
+                    replica.propose(step.paths(), step.change(), inline, person)
                             .orTimeout(DECISION.toNanos(), TimeUnit.NANOSECONDS);
                 case Prepared.Nowhere _ ->
                     CompletableFuture.completedFuture(

@@ -54,7 +54,6 @@ public final class Barrier {
     private static final Duration SIGN_OF_LIFE_MAX = Duration.ofSeconds(2);
     /// An optional flag at the end of a [#PLACED] request. With the flag, the peer does not wait for entries that
     /// it cannot write to its folder. Instead, the answer lists the path and the reason for each such entry.
-    /// Older releases never send the flag.
     private static final String LISTING = "listing";
 
     private final NodeId self;

@@ -172,8 +172,7 @@ public record FolderAudit(NodeId node, Catalog catalog, FolderIndex index, Folde
         }
     }
 
-    /// Returns the state of a witness, which has a catalog but no folder. A witness needs this answer because
-    /// servers with an older release of Lockstep ask every member for its state.
+    /// Returns the state of a witness, which has a catalog but no folder.
     public TreeState catalogOnly() {
         return catalog.read(view -> new TreeState(
                 node.value(),

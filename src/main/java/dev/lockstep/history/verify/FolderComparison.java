@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 /// Compares the catalogs and folders of all members. Thread-safe.
 public final class FolderComparison {
     public static final String TREE = "verify.tree";
-    /// Starts a line of [TreeState#uncompared] in an answer. To an older node, it is only an indentation.
+    /// Starts a line of [TreeState#uncompared] in an answer.
     private static final String UNCOMPARED = "\t";
 
     private static final Duration COMPARE_TIMEOUT = Duration.ofMinutes(1);

@@ -9,8 +9,7 @@ import java.util.List;
 /// @param index a log index that includes these changes, or -1 if they are not all committed
 /// @param unsettled messages for the user about the files and members that are still pending
 /// @param absent the members that did not respond and were not waited for
-/// @param older the members that run an older release of Lockstep. For such a member, the command had to wait
-///     until the member's whole folder had no uncommitted changes
+/// @param older always empty; the API keeps the field for existing clients
 public record GatherReport(boolean done, long index, List<String> unsettled, List<String> absent, List<String> older) {
     public GatherReport {
         unsettled = List.copyOf(unsettled);

@@ -2,7 +2,6 @@ package dev.lockstep.history.verify;
 
 import static dev.lockstep.history.verify.Barrier.left;
 
-import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
@@ -104,9 +103,8 @@ public record Gathering(NodeId self, Folder folder, PeerQuestions questions) {
         Map<NodeId, CompletableFuture<Bytes>> asked = new TreeMap<>();
         answering.forEach(peer -> asked.put(peer, ask(peer, order)));
         List<String> unsettled = new ArrayList<>(folder.awaitCommitted(top, rescan, order.deadline()));
-        List<String> older = new ArrayList<>();
         for (Map.Entry<NodeId, CompletableFuture<Bytes>> one : asked.entrySet()) {
-            unsettled.addAll(answer(one.getKey(), one.getValue(), order, older));
+            unsettled.addAll(answer(one.getKey(), one.getValue(), order));
         }
         long logIndex = -1;
         if (unsettled.isEmpty()) {
@@ -124,7 +122,7 @@ public record Gathering(NodeId self, Folder folder, PeerQuestions questions) {
                 logIndex,
                 unsettled,
                 absent.stream().map(NodeId::value).toList(),
-                older);
+                List.of());
     }
 
     /// Waits until this node has committed its own changes at and below a path.
@@ -146,11 +144,7 @@ public record Gathering(NodeId self, Folder folder, PeerQuestions questions) {
 
     /// Waits for the answer of a member. The member has responded before and may have uncommitted changes. A
     /// failed call is therefore retried until the deadline, in case the member is restarting.
-    ///
-    /// @param older receives the name of the member if the member runs an older release that does not support the
-    ///     request
-    private List<String> answer(NodeId peer, CompletableFuture<Bytes> first, Order order, List<String> older)
-            throws InterruptedException {
+    private List<String> answer(NodeId peer, CompletableFuture<Bytes> first, Order order) throws InterruptedException {
         for (CompletableFuture<Bytes> answer = first; ; answer = ask(peer, order)) {
             try {
                 return Futures.await(answer, left(order.deadline()).plus(ANSWER_MAX))
@@ -158,43 +152,11 @@ public record Gathering(NodeId self, Folder folder, PeerQuestions questions) {
                         .lines()
                         .toList();
             } catch (IOException failed) {
-                if (ErrorCode.of(failed) == ErrorCode.UNKNOWN_CALL) {
-                    older.add(peer.value());
-                    return awaitIdle(peer, order.deadline());
-                }
                 if (!pause(order.deadline())) {
-                    return List.of(silent(peer, failed));
+                    return List.of(peer + " has stopped answering: " + failed.getMessage());
                 }
             }
         }
-    }
-
-    /// Waits until a member with an older release of Lockstep has committed all its changes. Such a member
-    /// reports only the number of uncommitted changes in its whole folder. The number has to be zero twice in a
-    /// row, because the member may not have noticed the last write when it first answers.
-    private List<String> awaitIdle(NodeId peer, long deadline) throws InterruptedException {
-        String waiting = peer + " runs an older build, which takes longer to check: use a longer timeout";
-        boolean wasIdle = false;
-        do {
-            boolean isIdle = false;
-            try {
-                isIdle = questions.hasCommittedAll(peer, ANSWER_MAX);
-                if (!isIdle) {
-                    waiting = peer + " runs an older build, and has uncommitted changes somewhere in its folder";
-                }
-            } catch (IOException failed) {
-                waiting = silent(peer, failed);
-            }
-            if (isIdle && wasIdle) {
-                return List.of();
-            }
-            wasIdle = isIdle;
-        } while (pause(deadline));
-        return List.of(waiting);
-    }
-
-    private static String silent(NodeId peer, IOException failure) {
-        return peer + " has stopped answering: " + failure.getMessage();
     }
 
     /// Sleeps before the next attempt, or returns false immediately if the deadline has passed.

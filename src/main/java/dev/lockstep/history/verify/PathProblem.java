@@ -6,7 +6,7 @@ import java.util.List;
 
 /// A path and its problem, as shown to the user.
 ///
-/// @param code the text of an [ErrorCode]; empty if an older node has reported the problem
+/// @param code the text of an [ErrorCode]
 public record PathProblem(String path, String reason, String code) {
     public PathProblem(String path, String reason) {
         this(path, reason, ErrorCode.OTHER.text());

@@ -64,7 +64,7 @@ final class CredentialResources {
         });
     }
 
-    /// This is a separate route, because an older node would ignore `path` and grant access to the whole folder.
+    /// Creates a credential that all servers accept, optionally only for one directory.
     void addEverywhere(ApiCall call) throws IOException, InterruptedException {
         RequestBodies.ClusterGrant asked = call.body(RequestBodies.ClusterGrant.class);
         String secret = asked.secret().isEmpty() ? Access.secret() : asked.secret();

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// Collects the HTTPS addresses and certificate fingerprints of all servers, for the command that starts a mirror.
 /// Thread-safe.
 final class HttpsServers {
-    /// Version 1.1 answers every call with a URL and a fingerprint, and accepts no third word in reply to its own call.
     private static final String CALL = "api.https-named";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -27,20 +26,19 @@ final class HttpsServers {
         this.node = node;
         this.page = page;
         this.tls = tls;
-        node.serve("api.", (_, method, _) -> own(method.equals(CALL)));
+        node.serve(CALL, (_, _, _) -> own());
     }
 
     /// Returns the servers that respond and have HTTPS, beginning with this one.
     List<Responses.HttpsServer> all() throws InterruptedException {
-        return Stream.concat(
-                        Stream.of(own(true)), node.questions().answers(CALL, Bytes.EMPTY, TIMEOUT).values().stream())
+        return Stream.concat(Stream.of(own()), node.questions().answers(CALL, Bytes.EMPTY, TIMEOUT).values().stream())
                 .map(answer -> answer.toUtf8().split(" "))
                 .filter(words -> words.length >= 2)
                 .map(words -> new Responses.HttpsServer(words[0], words[1], words.length > 2 ? words[2] : null))
                 .toList();
     }
 
-    private Bytes own(boolean isNamed) {
+    private Bytes own() {
         if (tls == null) {
             return Bytes.EMPTY;
         }
@@ -48,7 +46,7 @@ final class HttpsServers {
         String host = node.address().host();
         Optional<String> named = CertificateNames.of(config.serverCertificate())
                 .choose(host, node.id().value())
-                .filter(_ -> isNamed && !config.isSelfSigned())
+                .filter(_ -> !config.isSelfSigned())
                 .flatMap(name -> page.secure().get().map(bound -> " https://" + name + ":" + bound.port() + "/"));
         return Bytes.utf8(page.home(host) + " " + config.fingerprint() + named.orElse(""));
     }

@@ -2,9 +2,7 @@ package dev.lockstep.interfaces.node;
 
 import dev.lockstep.base.failure.CodedException;
 import dev.lockstep.base.model.Member;
-import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.consensus.Consensus;
 import dev.lockstep.cluster.consensus.ratis.RatisConfig;
 import dev.lockstep.cluster.consensus.ratis.RatisConsensus;
@@ -48,16 +46,9 @@ record Agreement(
         PeerPort port = endpoint.port();
         CatalogComparison comparison = new CatalogComparison(run.node(), catalog);
         LogProgress progress = run.life().add(new LogProgress(catalog.appliedIndex()));
+        run.directory().followClusterFormat(catalog.clusterFormat());
         LongConsumer passed = logIndex -> {
-            if (catalog.hasOwnerNumbers()) {
-                run.directory().useOwnerNumbers();
-            }
-            if (catalog.extendedAttributes() != AttributeSelection.NONE) {
-                run.directory().useExtendedAttributes();
-            }
-            if (catalog.read(Catalog.View::format) >= CommandCodec.DATABASES) {
-                run.directory().useDatabases();
-            }
+            run.directory().followClusterFormat(catalog.clusterFormat());
             comparison.applied(logIndex);
             progress.passed(logIndex);
             onApplied.run();

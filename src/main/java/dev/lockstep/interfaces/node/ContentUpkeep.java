@@ -1,7 +1,6 @@
 package dev.lockstep.interfaces.node;
 
 import dev.lockstep.base.model.Member;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.consensus.Consensus;
 import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.members.PeerQuestions;
@@ -75,7 +74,6 @@ record ContentUpkeep(Redundancy.Sources sources, HistoryKeeper history, HolderSu
             HistoryPeriods periods = new HistoryPeriods(
                     storage.catalog(),
                     consensus,
-                    () -> agreement.members().formats().mayPropose(CommandCodec.HISTORY_COMMANDS),
                     () -> run.config().tuned().retention(),
                     InstantSource.system(),
                     run.runningTime()::since);

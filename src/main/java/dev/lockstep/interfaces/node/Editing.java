@@ -2,7 +2,6 @@ package dev.lockstep.interfaces.node;
 
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.members.OptionAgreement;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.index.Workspace;
@@ -15,7 +14,6 @@ import dev.lockstep.history.rewind.Rewinder;
 import dev.lockstep.interfaces.node.checks.FolderObstacles;
 import dev.lockstep.replication.replica.FolderReplica;
 import dev.lockstep.replication.transfer.ContentSearch;
-import java.util.function.BooleanSupplier;
 
 /// The services that change files for API requests. These services propose their changes directly to the cluster,
 /// without a scan of the folder.
@@ -36,12 +34,11 @@ public record Editing(
         ReadPoint readPoint = new ReadPoint(agreement.consensus(), catalog);
         Edits edits =
                 new Edits(catalog, readPoint, search, contents, replica, new FolderObstacles(storage.folder()), "");
-        BooleanSupplier isLastChangeKnown = () -> agreement.members().formats().mayPropose(CommandCodec.LAST_CHANGE);
         return new Editing(
                 edits,
                 new Uploads(contents),
-                new Rewinder(catalog, readPoint, search, replica, edits, isLastChangeKnown, workspace),
-                new Eraser(self, catalog, agreement.consensus(), agreement.members(), workspace),
+                new Rewinder(catalog, readPoint, search, replica, edits, workspace),
+                new Eraser(self, catalog, agreement.consensus(), workspace),
                 new Forgetter(catalog, readPoint, replica),
                 new OptionAgreement(OptionAgreement.Option.OWNER_NUMBERS, agreement.members(), catalog),
                 new OwnerConversion(catalog, storage.stores().index(), replica));

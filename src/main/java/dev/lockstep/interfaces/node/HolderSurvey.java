@@ -1,6 +1,5 @@
 package dev.lockstep.interfaces.node;
 
-import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.periodic.Futures;
@@ -15,7 +14,6 @@ import dev.lockstep.replication.transfer.Transfer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /// Checks whether a voter can leave the cluster safely. Asks each server which file contents would have too few
@@ -31,19 +29,16 @@ public record HolderSurvey(NodeId self, PeerLink link, ContentSearch search, His
     }
 
     @Override
-    public Optional<Departure.Holdings> without(NodeId leaving, NodeId server) throws InterruptedException {
+    public Departure.Holdings without(NodeId leaving, NodeId server) throws InterruptedException {
         Bytes request = Bytes.utf8(leaving.value());
         try {
             Bytes answer = server.equals(self)
                     ? serve(request)
                     : Futures.await(link.call(server, WITHOUT, request, TIMEOUT), TIMEOUT);
             Wire.Holdings one = Messages.decode(Wire.Holdings.parser(), answer);
-            return Optional.of(
-                    new Departure.Holdings(one.getLogIndex(), one.getFew(), one.getLast(), one.getLastFilesList()));
+            return new Departure.Holdings(one.getLogIndex(), one.getFew(), one.getLast(), one.getLastFilesList());
         } catch (IOException unanswered) {
-            return ErrorCode.of(unanswered) == ErrorCode.UNKNOWN_CALL
-                    ? Optional.empty()
-                    : Optional.of(Departure.Holdings.UNKNOWN);
+            return Departure.Holdings.UNKNOWN;
         }
     }
 

@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// The background tasks that maintain the membership of a running node. They announce the node's address, promote
-/// the node to voter, and renew its key. In a cluster that was set up with `lockstep up`, the tasks also invite
-/// machines that know the shared secret, and turn non-voting members into voters when the cluster has too few
-/// voters.
+/// the node to voter, renew its key, and raise the cluster's format. In a cluster that was set up with
+/// `lockstep up`, the tasks also invite machines that know the shared secret, and turn non-voting members into
+/// voters when the cluster has too few voters.
 record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
     /// The results of the tasks, which the node reports in its status.
     ///
@@ -63,6 +63,7 @@ record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
         if (endpoint.identity().isJoiner() || agreement.members().isReader(self.node())) {
             life.paced("promotion", promotion::round);
         }
+        life.paced("format", agreement.members().formatRaise()::round);
         life.paced("renewal", () -> agreement.members().renewal().round(holders));
         life.paced(
                 "seat", seat(new BootstrapAnswers(self, endpoint.identity(), agreement.members(), holders), promotion));

@@ -25,8 +25,7 @@ record ReaderGate(JoinTerms terms, NodeId node, Consensus consensus) {
     }
 
     /// Returns whether a command only adds history records for reverted changes. The no-op [Change#nothing] is
-    /// also accepted, because it replaces such a record if some member's Lockstep version is too old to read the
-    /// record.
+    /// also accepted, because it opens a session.
     static boolean changesNoEntry(Bytes command) {
         return CommandCodec.decode(command).orElse(null) instanceof Command.Propose(Proposal proposal)
                 && proposal.changes().stream()

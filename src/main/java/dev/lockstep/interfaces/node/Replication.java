@@ -2,7 +2,7 @@ package dev.lockstep.interfaces.node;
 
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
+import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
 import dev.lockstep.cluster.members.CatchUp;
 import dev.lockstep.cluster.members.MarkerKeeper;
@@ -70,16 +70,14 @@ record Replication(
         long start = run.directory().nextStart(InstantSource.system());
         Proposer.Cluster log = new Proposer.Cluster(
                 new ReaderGate(run.terms(), run.node(), agreement.consensus())::propose,
-                agreement.consensus()::windowBytes,
-                members.formats()::changesMax);
+                agreement.consensus()::windowBytes);
         ClusterLink link = new ClusterLink(
                 endpoint.identity().cluster().toString(),
                 run.node(),
                 endpoint.identity().incarnation(start),
                 transfer,
                 log,
-                members.formats()::encode,
-                () -> members.formats().mayPropose(CommandCodec.DATABASES));
+                proposal -> storage.catalog().encode(new Command.Propose(proposal)));
         // The replica and the inotify watch need references to each other. The replica therefore gets the
         // watch through a future. This is safe, because neither object calls the other before both have
         // started.

@@ -64,8 +64,6 @@ public final class Verification {
                         storage.catalog(),
                         barrier,
                         new LinkTargets(Bytes.utf8(storage.folder().location().toString()))),
-                members,
-                agreement.withWitness(),
                 new LockLeases(run.node(), System::nanoTime, InstantSource.system()));
         this.deepVerify = new DeepVerify(run.node(), scrub, questions, run.life()::fail);
         this.folders = new FolderComparison(

@@ -230,17 +230,6 @@ public final class ClusterOverview implements AutoCloseable {
         return watch.findings();
     }
 
-    void askFormat(Member member) {
-        var _ = node.questions()
-                .call(member.node(), REPORT, Bytes.EMPTY, CALL_TIMEOUT)
-                .thenAccept(report -> node.members()
-                        .formats()
-                        .reported(
-                                member.store(),
-                                Messages.decode(Wire.NodeReport.parser(), report)
-                                        .getReadsFormat()));
-    }
-
     private ClusterFacts ask(List<Member> members, Duration patience) {
         NodeId self = node.id();
         List<CompletableFuture<Void>> answers = new ArrayList<>();
@@ -248,7 +237,7 @@ public final class ClusterOverview implements AutoCloseable {
             if (!member.node().equals(self)) {
                 CompletableFuture<Void> answer = node.questions()
                         .call(member.node(), REPORT, Bytes.EMPTY, CALL_TIMEOUT)
-                        .thenAccept(report -> heard(member, Messages.decode(Wire.NodeReport.parser(), report)));
+                        .thenAccept(report -> heard(member.node(), Messages.decode(Wire.NodeReport.parser(), report)));
 
                 CompletableFuture<Void> noted = answer.whenComplete((done, failure) -> {
                     if (failure != null) {
@@ -285,11 +274,6 @@ public final class ClusterOverview implements AutoCloseable {
     private synchronized void failed(NodeId member, boolean isOverdue) {
         silent.add(member);
         boolean _ = isOverdue ? overdue.add(member) : overdue.remove(member);
-    }
-
-    private void heard(Member member, Wire.NodeReport report) {
-        node.members().formats().reported(member.store(), report.getReadsFormat());
-        heard(member.node(), report);
     }
 
     private synchronized void heard(NodeId member, Wire.NodeReport report) {

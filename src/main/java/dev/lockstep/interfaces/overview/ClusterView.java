@@ -4,7 +4,6 @@ import dev.lockstep.base.model.Build;
 import dev.lockstep.base.wire.Wire;
 import dev.lockstep.interfaces.node.status.Finding;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The state of the cluster, in the form that the API returns.
@@ -38,15 +37,7 @@ public record ClusterView(
     public static final String HIDDEN = "only administrators see this";
 
     public ClusterView {
-        // A node before version 1.2 reports only its verdict.
-        Finding only = new Finding(
-                verdict.kind(),
-                verdict.tone(),
-                Objects.toString(verdict.node(), "cluster"),
-                verdict.title(),
-                verdict.text(),
-                verdict.steps());
-        findings = findings.isEmpty() && only.needsAction() ? List.of(only) : List.copyOf(findings);
+        findings = List.copyOf(findings);
         transfers = List.copyOf(transfers);
         offeredPlaces = List.copyOf(offeredPlaces);
         nodes = List.copyOf(nodes);

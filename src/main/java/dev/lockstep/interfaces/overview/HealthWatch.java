@@ -1,7 +1,6 @@
 package dev.lockstep.interfaces.overview;
 
 import dev.lockstep.base.wire.Wire;
-import dev.lockstep.cluster.members.Formats;
 import dev.lockstep.interfaces.node.Node;
 import dev.lockstep.interfaces.node.status.Finding;
 import java.time.Duration;
@@ -52,11 +51,6 @@ final class HealthWatch {
         boolean hasLeader = node.hasQuorum();
         leaderNanos = hasLeader ? nowNanos : leaderNanos;
         boolean isDue = nowNanos - polledNanos > (isTroubled || !hasLeader ? TROUBLED_NANOS : CALM_NANOS);
-        // Databases are not protected until the log format of a new member is known, so it is asked at once.
-        Formats formats = node.members().formats();
-        formats.behind().stream()
-                .filter(one -> isDue || !formats.hasReported(one))
-                .forEach(overview::askFormat);
         if (isDue) {
             polledNanos = nowNanos;
             judge(hasLeader && node.members().isReader(node.id()));

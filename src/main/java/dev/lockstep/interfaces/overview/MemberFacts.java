@@ -2,7 +2,6 @@ package dev.lockstep.interfaces.overview;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.lockstep.base.failure.ErrorCode;
-import dev.lockstep.base.failure.OlderTexts;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.text.Words;
 import dev.lockstep.base.wire.Wire;
@@ -99,13 +98,11 @@ record MemberFacts(
     }
 
     ErrorCode haltCode() {
-        String code = report.getHaltCode();
-        return code.isEmpty() ? OlderTexts.ofHalt(report.getDeletionsHalted()) : ErrorCode.parse(code);
+        return ErrorCode.parse(report.getHaltCode());
     }
 
     ErrorCode watchCode() {
-        String code = report.getWatchCode();
-        return code.isEmpty() ? OlderTexts.ofWatch(report.getWatchProblem()) : ErrorCode.parse(code);
+        return ErrorCode.parse(report.getWatchCode());
     }
 
     boolean isHalted() {
@@ -145,8 +142,7 @@ record MemberFacts(
                 && progress().isIncomplete();
     }
 
-    /// Returns the catch-up progress. All numbers are zero if the member is not catching up or runs an older
-    /// version.
+    /// Returns the catch-up progress. All numbers are zero if the member is not catching up.
     CatchUpStatus progress() {
         Wire.NodeReport.CatchingUp one = report.getCatchingUp();
         return new CatchUpStatus(

@@ -105,9 +105,7 @@ public final class Proposer {
     ///     command
     /// @param windowBytes the congestion window of the high-latency link that proposals have to cross; 0 if there
     ///     is none
-    /// @param changesMax the maximum number of changes per proposal that every member's release can decode
-    public record Cluster(
-            Function<Bytes, CompletableFuture<Long>> propose, IntSupplier windowBytes, IntSupplier changesMax) {}
+    public record Cluster(Function<Bytes, CompletableFuture<Long>> propose, IntSupplier windowBytes) {}
 
     private enum State {
         CLOSED,
@@ -194,10 +192,6 @@ public final class Proposer {
     public int fittingBytes() {
         int window = cluster.windowBytes().getAsInt();
         return Math.min(Limits.PROPOSAL_CONTENT_BYTES_MAX, window == 0 ? Integer.MAX_VALUE : window / 3);
-    }
-
-    public int changesMax() {
-        return cluster.changesMax().getAsInt();
     }
 
     /// Returns the id of the next proposal, so that the caller can record the proposal before it is sent.

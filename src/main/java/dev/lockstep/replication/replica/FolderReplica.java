@@ -287,8 +287,8 @@ public final class FolderReplica implements AutoCloseable {
         Hints hints = new Hints();
         SmallContents small = new SmallContents(disk.root());
         StampProof proof = new StampProof(clockTickNanos(stores.staged()), scheduling.wallClock());
-        LiveDatabases databases = new LiveDatabases(
-                new DatabaseRecognition(disk, cluster.readsImages()), stores.contents(), proof, background, clock);
+        LiveDatabases databases =
+                new LiveDatabases(new DatabaseRecognition(disk), stores.contents(), proof, background, clock);
         FolderScanner scanner = new FolderScanner(disk, small, proof, databases);
         CloseOrder closed = new CloseOrder(disk, clock, new EventDrains(hints, watching.drain(), loop));
         LargeReads largeReads = new LargeReads(scanner, background, clock, this::whileReading);

@@ -109,7 +109,7 @@ final class BatchReceiver {
         return batch;
     }
 
-    /// Returns the attributes of the file, or empty if the sender runs an older version that does not send them.
+    /// Returns the attributes of the file, or empty if the sender does not know them.
     private static Optional<Attributes> attributes(Wire.Stage stage) {
         return stage.hasAttributes()
                 ? Optional.of(new Attributes(

@@ -60,7 +60,7 @@ final class BatchSender implements AutoCloseable {
     private static final int WAITING_MAX = 4096;
 
     static final Duration SILENCE_MAX = Duration.ofSeconds(3);
-    /// How long the sender uses no batches for a peer that has failed to respond or does not support batches.
+    /// How long the sender uses no batches for a peer that has failed to respond.
     private static final long AVOIDED_NANOS = Duration.ofSeconds(10).toNanos();
     private static final Duration CLOSING_MAX = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(BatchSender.class);
@@ -74,7 +74,7 @@ final class BatchSender implements AutoCloseable {
     private final Set<Sender> running = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
-    /// @param link opens a stream to a peer; must fail if the peer does not support batches
+    /// @param link opens a stream to a peer
     /// @param silenceMax the time after which a peer that neither reads nor answers counts as unresponsive
     BatchSender(PeerStreamLink link, ContentStore store, Duration silenceMax, Transfer.Threads threads) {
         this.threads = threads;

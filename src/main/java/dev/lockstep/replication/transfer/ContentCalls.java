@@ -34,8 +34,7 @@ final class ContentCalls {
     /// The maximum number of cached lists of chunk checksums. The cache helps because several peers usually
     /// request the list for the same file at about the same time.
     private static final int CUTS_KEPT_MAX = 16;
-    /// The reply with which this node announces that it supports batches. Older versions, which support streams
-    /// but not batches, send an empty reply.
+    /// The reply to [Transfer#STREAMS]. A peer that runs 1.2 opens no stream until it has received this reply.
     private static final Bytes TAKES_BATCHES = Bytes.wrap(new byte[] {BatchSender.MARK});
 
     private static final Duration STAGE_WAIT = Duration.ofSeconds(2);
@@ -197,9 +196,7 @@ final class ContentCalls {
         } catch (TimeoutException working) {
             return stageAnswer(stage, false);
         } catch (IOException failure) {
-            String refusal = WriteRefused.reason(failure)
-                    .filter(_ -> stage.getReadsRefusal())
-                    .orElseThrow(() -> failure);
+            String refusal = WriteRefused.reason(failure).orElseThrow(() -> failure);
             return Messages.encode(
                     Wire.StageAnswer.newBuilder().setRefusal(refusal).build());
         } catch (InterruptedException interrupted) {

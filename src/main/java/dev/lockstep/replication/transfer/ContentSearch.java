@@ -113,8 +113,7 @@ public final class ContentSearch {
         return questions().ask(Transfer.HAS, contents, asked, this::timeout);
     }
 
-    /// Asks all members which of the given file contents they are about to propose. A member that runs an older
-    /// version and does not support this question counts as unreachable.
+    /// Asks all members which of the given file contents they are about to propose.
     public Holders claimants(Collection<Digest> contents) {
         Set<NodeId> members = new TreeSet<>(others.get());
         members.add(self);

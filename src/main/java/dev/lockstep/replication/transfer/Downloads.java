@@ -232,7 +232,7 @@ final class Downloads {
     }
 
     /// Asks a peer how much disk space a file content needs. A sparse file needs less than its size. If the peer
-    /// does not answer or runs an older version, the full size is assumed.
+    /// does not answer, the full size is assumed.
     Reservations.DataSize dataSize(Content.File content, NodeId source) {
         return () -> {
             try {

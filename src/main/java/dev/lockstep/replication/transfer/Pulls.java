@@ -1,7 +1,6 @@
 package dev.lockstep.replication.transfer;
 
 import com.google.protobuf.ByteString;
-import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
@@ -196,15 +195,9 @@ final class Pulls {
 
     private RangeSource nearCarrier(Range range) {
         RangeSource byCalls = (offset, length) -> new Called(fetch(range, offset, length), () -> {});
-        return range.to() - range.from() > Transfer.LARGE_BYTES && takesStreams(range.source())
+        return range.to() - range.from() > Transfer.LARGE_BYTES
                 ? streams.open(range.source(), range.content().digest(), byCalls)
                 : byCalls;
-    }
-
-    /// Returns whether the peer supports streams. Older versions do not.
-    private boolean takesStreams(NodeId source) {
-        return Io.succeeds(
-                () -> Transfer.await(link.call(source, Transfer.STREAMS, Bytes.EMPTY, ASK_TIMEOUT), ASK_TIMEOUT));
     }
 
     private CompletableFuture<Bytes> fetch(Range range, long offset, int length) {

@@ -126,8 +126,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
         Map<Digest, CompletableFuture<Void>> underWay = new ConcurrentHashMap<>();
         SendPermits permits = new SendPermits(link, threads.clock());
         this.streams = new ContentStreams(opener, store, new BatchReceiver(store, underWay), permits);
-        this.batchSender =
-                new BatchSender(peer -> openForBatches(opener, peer), store, BatchSender.SILENCE_MAX, threads);
+        this.batchSender = new BatchSender(opener, store, BatchSender.SILENCE_MAX, threads);
         SourceChoice sources =
                 new SourceChoice(self, voters, reach.witness(), () -> readers.get(), link, lines, permits);
         this.pulls = new Pulls(link, lines, streams, threads.clock());
@@ -174,18 +173,6 @@ public final class Transfer implements PeerContents, AutoCloseable {
     /// broke.
     public long streamFallbacks() {
         return streams.fallbacks() + batchSender.fallbacks();
-    }
-
-    /// Opens a stream for batches.
-    ///
-    /// @throws IOException if the stream cannot be opened, or if the peer runs a version that does not support
-    ///     batches
-    private Stream openForBatches(PeerStreamLink streamLink, NodeId peer) throws IOException {
-        if (await(link.call(peer, STREAMS, Bytes.EMPTY, STAGE_TIMEOUT), STAGE_TIMEOUT)
-                .equals(Bytes.EMPTY)) {
-            throw new IOException("the peer does not support batches");
-        }
-        return streamLink.open(peer);
     }
 
     static Wire.Stage.Builder stage(Content.File content, Optional<RelativePath> path) {

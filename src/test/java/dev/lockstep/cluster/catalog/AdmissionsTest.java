@@ -7,7 +7,6 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,7 @@ class AdmissionsTest {
     private final Catalog catalog = new Catalog(new MemoryStore());
 
     private void apply(Command command) {
-        catalog.apply(catalog.appliedIndex() + 1, CommandCodec.encode(command));
+        catalog.apply(catalog.appliedIndex() + 1, Commands.encode(command));
     }
 
     private static Digest secret(int number) {

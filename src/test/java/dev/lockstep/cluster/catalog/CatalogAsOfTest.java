@@ -7,7 +7,6 @@ import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
 import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.MemoryIndexStore;
@@ -40,7 +39,7 @@ final class CatalogAsOfTest {
         List<Map<RelativePath, Entry>> trees = new ArrayList<>();
         trees.add(Map.of());
         for (int logIndex = 1; logIndex <= 200; logIndex++) {
-            catalog.apply(logIndex, CommandCodec.encode(new Command.Propose(catalog.read(proposals::next))));
+            catalog.apply(logIndex, Commands.encode(new Command.Propose(catalog.read(proposals::next))));
             trees.add(catalog.<Map<RelativePath, Entry>>read(CatalogAsOfTest::tree));
         }
 

@@ -70,7 +70,7 @@ final class CatalogTest {
                 Catalog rocks = new Catalog(RocksStore.open(directory.resolve("rocks")), limits);
                 Catalog late = new Catalog(RocksStore.open(directory.resolve("late")), limits)) {
             for (int logIndex = 1; logIndex <= 1000; logIndex++) {
-                Bytes command = CommandCodec.encode(new Command.Propose(memory.read(proposals::next)));
+                Bytes command = Commands.encode(new Command.Propose(memory.read(proposals::next)));
                 Applied applied = memory.apply(logIndex, command);
                 assertThat(rocks.apply(logIndex, command)).isEqualTo(applied);
                 applied.outcomes().forEach(outcome -> seen.add(describe(outcome)));
@@ -214,7 +214,7 @@ final class CatalogTest {
         Catalog catalog = new Catalog(new MemoryStore());
         for (int logIndex = 1; logIndex <= 500; logIndex++) {
             List<Entry> before = catalog.read(CatalogTest::entries);
-            Bytes command = CommandCodec.encode(new Command.Propose(catalog.read(proposals::next)));
+            Bytes command = Commands.encode(new Command.Propose(catalog.read(proposals::next)));
             Applied applied = catalog.apply(logIndex, command);
             for (Entry old : before) {
                 Entry now = catalog.read(view -> view.entry(old.id()));
@@ -248,7 +248,7 @@ final class CatalogTest {
                 proposals = new RandomProposals(random, logIndex);
             }
             if (logIndex % 2 == 0) {
-                bytes = CommandCodec.encode(new Command.Propose(scene.catalog.read(proposals::next)))
+                bytes = Commands.encode(new Command.Propose(scene.catalog.read(proposals::next)))
                         .toArray();
                 for (int i = random.nextInt(4); i > 0; i--) {
                     bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
@@ -268,7 +268,7 @@ final class CatalogTest {
         Scene scene = new Scene();
         Bytes content = Bytes.utf8("one");
         var proposal = new Proposal(new OperationId(NODE1, 1, 1), List.of(scene.create("a", "one")), List.of(content));
-        Bytes command = CommandCodec.encode(new Command.Propose(proposal));
+        Bytes command = Commands.encode(new Command.Propose(proposal));
         Applied first = scene.catalog.apply(5, command);
         Digest digest = scene.catalog.read(Catalog.View::digest);
 
@@ -288,7 +288,7 @@ final class CatalogTest {
         Catalog whole = new Catalog(new MemoryStore());
         List<Bytes> log = new ArrayList<>();
         for (int logIndex = 1; logIndex <= 300; logIndex++) {
-            log.add(CommandCodec.encode(new Command.Propose(whole.read(proposals::next))));
+            log.add(Commands.encode(new Command.Propose(whole.read(proposals::next))));
             whole.apply(logIndex, log.getLast());
         }
         Path killed = directory.resolve("killed");
@@ -361,8 +361,8 @@ final class CatalogTest {
         StoreId first = new StoreId("0123456789abcdef");
         StoreId lost = new StoreId("00000000000000ff");
 
-        catalog.apply(1, CommandCodec.encode(new Command.PermitReplacement(node, first)));
-        Applied applied = catalog.apply(2, CommandCodec.encode(new Command.PermitReplacement(node, lost)));
+        catalog.apply(1, Commands.encode(new Command.PermitReplacement(node, first)));
+        Applied applied = catalog.apply(2, Commands.encode(new Command.PermitReplacement(node, lost)));
 
         assertThat(applied.result()).isEqualTo(Result.APPLIED);
         assertThat(applied.operation()).isEmpty();

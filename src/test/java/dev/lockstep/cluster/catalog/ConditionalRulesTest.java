@@ -115,7 +115,7 @@ final class ConditionalRulesTest {
         Command command = new Command.Propose(new dev.lockstep.base.model.Proposal(
                 new dev.lockstep.base.model.OperationId(NODE1, 1, 9), List.of(conditional), List.of()));
 
-        assertThat(CommandCodec.decode(CommandCodec.encode(command))).contains(command);
+        assertThat(CommandCodec.decode(Commands.encode(command))).contains(command);
     }
 
     @Test

@@ -7,7 +7,6 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.records.ClusterCredential;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,6 +59,6 @@ final class CredentialTableTest {
     }
 
     private void apply(Command command) {
-        var _ = catalog.apply(catalog.appliedIndex() + 1, CommandCodec.encode(command));
+        var _ = catalog.apply(catalog.appliedIndex() + 1, Commands.encode(command));
     }
 }

@@ -7,7 +7,6 @@ import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.FolderSize;
 import dev.lockstep.cluster.catalog.records.HistoryCommand;
 import dev.lockstep.cluster.catalog.records.HistoryLimits;
@@ -133,8 +132,9 @@ final class HistoryBoundsTest {
         Catalog other = new Catalog(store, LIMITS);
         for (int logIndex = 1; logIndex <= 600; logIndex++) {
             Bytes command = logIndex % 30 == 0
-                    ? new HistoryCommand.BeginPeriod(logIndex / 30, 0, FolderSize.EMPTY).encode()
-                    : CommandCodec.encode(new Command.Propose(other.read(proposals::next)));
+                    ? Commands.encode(new Command.ChangeHistory(
+                            new HistoryCommand.BeginPeriod(logIndex / 30, 0, FolderSize.EMPTY)))
+                    : Commands.encode(new Command.Propose(other.read(proposals::next)));
             edited.catalog.apply(logIndex, command);
             other.apply(logIndex, command);
             if (logIndex % 100 == 0) {

@@ -7,7 +7,6 @@ import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.records.BuildWithoutJournal;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HistoryLimits;
 import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.cluster.catalog.rocksdb.RocksStore;
@@ -48,7 +47,7 @@ final class JournalTest {
         Map<EntryId, Entry> tree = new TreeMap<>();
         for (int logIndex = 1; logIndex <= 600; logIndex++) {
             Map<EntryId, RelativePath> paths = catalog.read(JournalTest::paths);
-            catalog.apply(logIndex, CommandCodec.encode(new Command.Propose(catalog.read(proposals::next))));
+            catalog.apply(logIndex, Commands.encode(new Command.Propose(catalog.read(proposals::next))));
 
             for (JournalLine line : lines(catalog, logIndex - 1)) {
                 EntryId id = line.entry().id();

@@ -6,7 +6,6 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HeldLock;
 import dev.lockstep.cluster.catalog.records.LockRun;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
@@ -60,7 +59,7 @@ final class LockTableTest {
     }
 
     private long swap(String path, long version, @Nullable HeldLock next, @Nullable LockRun run) {
-        return catalog.apply(catalog.appliedIndex() + 1, CommandCodec.encode(command(path, version, next, run)))
+        return catalog.apply(catalog.appliedIndex() + 1, Commands.encode(command(path, version, next, run)))
                 .logIndex();
     }
 

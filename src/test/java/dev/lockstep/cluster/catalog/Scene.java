@@ -35,6 +35,9 @@ public final class Scene {
     public static final Attributes PLAIN = new Attributes(0644, 1_000);
     public static final Attributes DIRECTORY = new Attributes(0755, 0);
 
+    /// The log format of the next commands.
+    public int format = CommandCodec.FORMAT;
+
     public final Catalog catalog;
     private final Map<NodeId, Long> sequences = new HashMap<>();
     private long logIndex;
@@ -60,7 +63,7 @@ public final class Scene {
 
     public Applied propose(Proposal proposal) {
         logIndex++;
-        return catalog.apply(logIndex, CommandCodec.encode(new Command.Propose(proposal)));
+        return catalog.apply(logIndex, CommandCodec.encode(new Command.Propose(proposal), format));
     }
 
     public Outcome outcome(NodeId node, Change change) {

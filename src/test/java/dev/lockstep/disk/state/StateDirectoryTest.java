@@ -159,14 +159,15 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void usingNumericOwnerIdsPermanentlyUpgradesTheStateDirectoryFormat() throws Exception {
+    void release12CanOpenTheStateDirectoryUntilTheClusterFormatIsRaised() throws Exception {
         NodeConfig config = config("f", "s");
         try (StateDirectory directory = open(config)) {
-            assertThat(CheckedFile.read(config.state(), "format").orElseThrow()).startsWith("format 1\n");
-            directory.useOwnerNumbers();
+            directory.followClusterFormat(7);
+            assertThat(CheckedFile.read(config.state(), "format").orElseThrow()).startsWith("format 4\n");
+            directory.followClusterFormat(8);
         }
         open(config).close();
-        assertThat(CheckedFile.read(config.state(), "format").orElseThrow()).startsWith("format 2\n");
+        assertThat(CheckedFile.read(config.state(), "format").orElseThrow()).startsWith("format 5\n");
     }
 
     private static List<String> listWithTimes(Path directory) throws IOException {

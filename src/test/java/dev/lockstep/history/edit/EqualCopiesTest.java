@@ -17,8 +17,8 @@ import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.Commands;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class EqualCopiesTest {
     private Outcome apply(Change change) {
         OperationId operation = new OperationId(new NodeId("node1"), 1, ++operations);
         Proposal proposal = new Proposal(operation, List.of(change), List.of(), now.toEpochMilli(), "");
-        Outcome outcome = catalog.apply(catalog.appliedIndex() + 1, CommandCodec.encode(new Command.Propose(proposal)))
+        Outcome outcome = catalog.apply(catalog.appliedIndex() + 1, Commands.encode(new Command.Propose(proposal)))
                 .outcomes()
                 .getFirst();
         copies.passed();

@@ -13,8 +13,8 @@ import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.Commands;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.Erasure;
 import dev.lockstep.cluster.catalog.records.ErasureProgress;
 import dev.lockstep.cluster.catalog.records.ErasureTarget;
@@ -247,7 +247,7 @@ final class ErasureTest {
         edited.apply(progress().confirmationBy(MEMBER));
         Proposal again = new Proposal(
                 new OperationId(edited.node, 1, 1), List.of(Change.nothing()), List.of(Bytes.utf8("password")));
-        catalog.apply(catalog.appliedIndex() + 1, CommandCodec.encode(new Command.Propose(again)));
+        catalog.apply(catalog.appliedIndex() + 1, Commands.encode(new Command.Propose(again)));
         assertThat(progress().dueIndex()).isEqualTo(catalog.appliedIndex());
         assertThat(progress().isFinishedOn(MEMBER)).isFalse();
     }

@@ -14,8 +14,8 @@ import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.Commands;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HistoryCommand;
 import dev.lockstep.cluster.catalog.records.Result;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
@@ -99,8 +99,9 @@ public final class Edited {
     }
 
     public void apply(HistoryCommand command) {
-        Assertions.assertThat(catalog.apply(catalog.appliedIndex() + 1, command.encode())
-                        .result())
+        Assertions.assertThat(
+                        catalog.apply(catalog.appliedIndex() + 1, catalog.encode(new Command.ChangeHistory(command)))
+                                .result())
                 .isEqualTo(Result.APPLIED);
     }
 
@@ -116,7 +117,7 @@ public final class Edited {
                 List.of(),
                 atMillis,
                 "");
-        var applied = catalog.apply(catalog.appliedIndex() + 1, CommandCodec.encode(new Command.Propose(proposal)));
+        var applied = catalog.apply(catalog.appliedIndex() + 1, Commands.encode(new Command.Propose(proposal)));
         Assertions.assertThat(applied.outcomes()).hasSize(1);
     }
 }

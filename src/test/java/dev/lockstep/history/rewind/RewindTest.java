@@ -19,9 +19,9 @@ import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Applied;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.CatalogAsOf;
+import dev.lockstep.cluster.catalog.Commands;
 import dev.lockstep.cluster.catalog.RandomProposals;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
 import dev.lockstep.disk.index.Codec;
@@ -67,7 +67,7 @@ final class RewindTest {
         }
 
         private Applied apply(Proposal proposal) {
-            return catalog.apply(catalog.appliedIndex() + 1, CommandCodec.encode(new Command.Propose(proposal)));
+            return catalog.apply(catalog.appliedIndex() + 1, Commands.encode(new Command.Propose(proposal)));
         }
 
         private OperationId next(NodeId node) {

@@ -17,9 +17,9 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.Commands;
 import dev.lockstep.cluster.catalog.records.ClusterCredential;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.Erasure;
 import dev.lockstep.cluster.catalog.records.ErasureTarget;
 import dev.lockstep.cluster.catalog.records.HistoryCommand;
@@ -119,7 +119,7 @@ final class EventLogTest {
     }
 
     private void apply(Command command) {
-        Bytes bytes = CommandCodec.encode(command);
+        Bytes bytes = Commands.encode(command);
         events.applied(catalog.apply(catalog.appliedIndex() + 1, bytes), bytes);
     }
 

@@ -3,6 +3,7 @@ package dev.lockstep.interfaces.overview;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.text.Words;
 import dev.lockstep.base.wire.Wire;
@@ -413,7 +414,12 @@ final class VerdictTest {
         well("web1", "web2");
         String reason = "the disk of photos is not mounted; to delete on all nodes what is missing there: "
                 + "lockstep resume --deletions";
-        member("studio", Speed.NONE, report -> report.setDeletionsHalted(reason).setFolder("/srv/shared"));
+        member(
+                "studio",
+                Speed.NONE,
+                report -> report.setDeletionsHalted(reason)
+                        .setHaltCode(ErrorCode.FILES_MISSING.text())
+                        .setFolder("/srv/shared"));
         assertThat(verdict().kind()).isEqualTo("halted");
         assertThat(verdict().text()).contains("the disk of photos is not mounted");
         assertThat(verdict().steps())
@@ -426,8 +432,8 @@ final class VerdictTest {
         member(
                 "web1",
                 Speed.NONE,
-                report ->
-                        report.setWatchProblem("no inotify watches left: raise fs.inotify.max_user_watches (sysctl)"));
+                report -> report.setWatchProblem("no inotify watches left: raise fs.inotify.max_user_watches (sysctl)")
+                        .setWatchCode(ErrorCode.INOTIFY_WATCHES.text()));
         well("web2", "build");
         assertThat(verdict().kind()).isEqualTo("watch");
         assertThat(verdict().steps().getFirst().command()).isEqualTo("sysctl -w fs.inotify.max_user_watches=1048576");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.OperationId;
-import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.Receipt;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +26,7 @@ final class ProposerTest {
     private final Proposer proposer = new Proposer(
             NODE,
             1,
-            new Proposer.Cluster(this::send, () -> windowBytes, () -> Proposal.CHANGES_MAX),
+            new Proposer.Cluster(this::send, () -> windowBytes),
             _ -> Bytes.EMPTY,
             Runnable::run,
             () -> 1,

@@ -17,8 +17,8 @@ import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Applied;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.Commands;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
@@ -244,7 +244,7 @@ final class ReconcilerTest {
                 proposals.stream().map(Step.ProposedChange::change).toList();
         changes.forEach(change -> proposed.add(text(change)));
         Proposal proposal = new Proposal(new OperationId(SELF, 1, ++logIndex), changes, List.of());
-        Applied applied = catalog.apply(logIndex, CommandCodec.encode(new Command.Propose(proposal)));
+        Applied applied = catalog.apply(logIndex, Commands.encode(new Command.Propose(proposal)));
         for (int i = 0; i < proposals.size(); i++) {
             assertThat(applied.outcomes().get(i)).isInstanceOf(Outcome.Accepted.class);
             decided(proposals.get(i), (Outcome.Accepted) applied.outcomes().get(i));

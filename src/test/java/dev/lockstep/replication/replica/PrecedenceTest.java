@@ -206,22 +206,6 @@ final class PrecedenceTest {
     }
 
     @Test
-    void revertedFilesEnterTheVersionHistoryOnlyAfterAllMembersAreUpgraded() throws Exception {
-        SoloFolder node = reader();
-        node.hasOlderMember = true;
-        Files.writeString(node.folder.resolve("upload"), "text");
-        node.awaitSettled();
-        node.pass(Duration.ofSeconds(30));
-        assertThat(node.files()).isEmpty();
-        assertThat(node.proposals()).isZero();
-
-        node.hasOlderMember = false;
-
-        node.untilAsserted(() -> assertThat(versions(node, "upload")).containsExactly("text"));
-        node.close();
-    }
-
-    @Test
     void readOnlyNodeBacksUpOnlyAppendedBytesBeforeRevertingAFile() throws Exception {
         SoloFolder node = readerWithLog();
 

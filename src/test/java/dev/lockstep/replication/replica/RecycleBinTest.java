@@ -120,18 +120,6 @@ final class RecycleBinTest {
         awaitFiles(Map.of("sales/order", "new", "other.tmp", "x"));
     }
 
-    /// Release 1.0.0 may be applying the same log, so the rule must not differ from that release's rule.
-    @Test
-    void editFollowsIntoABinUntilTheLogHasFormat6() throws Exception {
-        CompletableFuture<Void> released = solo.holdProposals();
-        Files.writeString(solo.folder.resolve("sales/offer"), "new");
-
-        solo.peerMoves("sales/offer", "sales/offer.tmp");
-        released.complete(null);
-
-        awaitFiles(Map.of("sales/offer.tmp", "new"));
-    }
-
     /// Lets the node find the local changes, and waits until it has proposed the first of them.
     private void scan() {
         int before = solo.proposals();

@@ -22,6 +22,7 @@ import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.cluster.catalog.Applied;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.Commands;
 import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
@@ -123,7 +124,6 @@ public final class SoloFolder {
     /// Runs each iteration of the control loop. A test can replace this executor to observe the iterations.
     Executor aroundTurn = Runnable::run;
     /// Whether to simulate a member that cannot read the newest log format.
-    boolean hasOlderMember;
 
     /// The log index of the last checkpoint (sync point).
     public final AtomicLong syncedIndex = new AtomicLong();
@@ -269,11 +269,8 @@ public final class SoloFolder {
                 SELF,
                 ++incarnation,
                 peers.apply(new Awaited(transfer)),
-                new Proposer.Cluster(
-                        this::propose, () -> 0, () -> hasOlderMember ? Proposal.GROUP_MAX : Proposal.CHANGES_MAX),
-                proposal ->
-                        CommandCodec.encode(new Command.Propose(hasOlderMember ? proposal.withoutMarks() : proposal)),
-                () -> !hasOlderMember);
+                new Proposer.Cluster(this::propose, () -> 0),
+                proposal -> Commands.encode(new Command.Propose(proposal)));
         FolderReplica started = new FolderReplica(
                 stores,
                 link,
@@ -565,15 +562,15 @@ public final class SoloFolder {
     void peerCommits(List<Change> changes, String... contents) {
         OperationId operation = new OperationId(PEER, 1, ++peerSequence);
         List<Bytes> bytes = Arrays.stream(contents).map(Bytes::utf8).toList();
-        commit(CommandCodec.encode(new Command.Propose(new Proposal(operation, changes, bytes))));
+        commit(Commands.encode(new Command.Propose(new Proposal(operation, changes, bytes))));
     }
 
     void peerAgreesOn(AttributeSelection selection) {
-        commit(CommandCodec.encode(new Command.ReplicateAttributes(selection)));
+        commit(Commands.encode(new Command.ReplicateAttributes(selection)));
     }
 
     void peerAgreesOnOwnerNumbers() {
-        commit(CommandCodec.encode(new Command.UseOwnerNumbers()));
+        commit(Commands.encode(new Command.UseOwnerNumbers()));
     }
 
     /// Commits another node's edit of a file.
@@ -619,7 +616,7 @@ public final class SoloFolder {
         Change put = new Change.Put(
                 entryPath(path), Optional.empty(), Revision.NONE, file(content), new Attributes(0644, 1_000_000_000L));
         OperationId operation = new OperationId(new NodeId("node3"), logIndex + 1, 1);
-        commit(CommandCodec.encode(
+        commit(Commands.encode(
                 new Command.Propose(new Proposal(operation, List.of(put), List.of(Bytes.utf8(content))))));
     }
 

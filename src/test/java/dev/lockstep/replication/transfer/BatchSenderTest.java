@@ -52,7 +52,6 @@ final class BatchSenderTest {
     private final Map<NodeId, Transfer> transfers = new LinkedHashMap<>();
     private final Queue<String> calls = new ConcurrentLinkedQueue<>();
     private final AtomicLong streamedBytes = new AtomicLong();
-    private final Set<NodeId> older = new HashSet<>();
     private final Set<NodeId> silent = new HashSet<>();
     private final Set<NodeId> dead = new HashSet<>();
     /// By default, delayed tasks never run, so that no peer counts as slow just because the test machine is busy.
@@ -90,9 +89,6 @@ final class BatchSenderTest {
         if (silent.contains(peer)) {
             return new CompletableFuture<>();
         }
-        if (older.contains(peer) && method.equals("content.streams")) {
-            return CompletableFuture.completedFuture(Bytes.EMPTY);
-        }
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
@@ -105,7 +101,9 @@ final class BatchSenderTest {
     }
 
     private Stream open(NodeId peer) throws IOException {
-        assertThat(older).doesNotContain(peer);
+        if (dead.contains(peer) || silent.contains(peer)) {
+            throw new IOException("the peer does not accept the connection");
+        }
         Stream stream = Side.connect(connection -> transfer(peer).serve(connection));
         return new Stream() {
             @Override
@@ -200,21 +198,6 @@ final class BatchSenderTest {
         // The message may report 0 nodes, because the sender does not store an extra copy itself if both
         // peers have already failed.
         assertThatThrownBy(() -> spread(List.of(content))).hasMessageMatching(".* on only [01] of 3 nodes");
-    }
-
-    /// An older version of Lockstep supports streams but not batches. It would mistake the header of a batch for
-    /// the digest of a requested file.
-    @Test
-    void peerWithoutBatchSupportReceivesFilesIndividually() throws IOException {
-        start(3);
-        older.add(node(2));
-        older.add(node(3));
-        List<Content.File> contents = save(10);
-        spread(contents);
-        for (Content.File content : contents) {
-            assertThat(holders(content)).isEqualTo(2);
-        }
-        assertThat(streamedBytes).hasValue(0);
     }
 
     @Test

@@ -41,7 +41,6 @@ final class TransferTest {
     private long breaksAfter = Long.MAX_VALUE;
     private long streamBytesMax;
     private long fallbacks;
-    private String unknown = "";
     private Side here;
     private Side there;
 
@@ -136,14 +135,6 @@ final class TransferTest {
         assertThat(fetch(changed)).isLessThan(Chunk.LENGTH_MAX);
     }
 
-    /// An older version of Lockstep rejects the request that asks whether it supports streams.
-    @Test
-    void downloadUsesIndividualRequestsIfThePeerCannotStream() throws IOException {
-        streamBytesMax = Long.MAX_VALUE;
-        unknown = "content.streams";
-        assertThat(fetch(random(BYTES + 5))).isGreaterThan(BYTES);
-    }
-
     private static byte[] random(int size) {
         byte[] bytes = new byte[size];
         new Random(6).nextBytes(bytes);
@@ -214,9 +205,6 @@ final class TransferTest {
 
     private CompletableFuture<Bytes> answer(Transfer source, String method, Bytes request) {
         try {
-            if (method.equals(unknown)) {
-                throw new IOException("no such call: " + method);
-            }
             if (travelled.get() > breaksAfter) {
                 throw new IOException("the link is down");
             }

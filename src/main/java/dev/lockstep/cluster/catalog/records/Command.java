@@ -32,6 +32,9 @@ public sealed interface Command {
     /// Admits a new node that has presented the secret of an invitation.
     record Admit(Digest secret, NodeId node, StoreId store) implements Command {}
 
+    /// Raises the cluster's format to the format in which this command is encoded, and changes nothing else.
+    record RaiseFormat() implements Command {}
+
     /// Permanently switches the cluster to replicating owners by numeric id. See docs/owner.md.
     record UseOwnerNumbers() implements Command {}
 

@@ -44,43 +44,50 @@ public final class CommandCodec {
     public static final int DEPTH_MAX = 2048;
 
     /// The newest log format that this version can read.
-    public static final int FORMAT = 7;
+    public static final int FORMAT = 8;
+
+    /// The oldest log format that this version writes, which is the format of release 1.2.0. Older formats occur
+    /// only in stored logs.
+    public static final int FORMAT_MIN = 7;
 
     /// The first log format in which a precondition ([Change.Expected]) can also require unchanged attributes.
-    public static final int LAST_CHANGE = 2;
+    private static final int LAST_CHANGE = 2;
 
     /// The first log format that supports [Change.Mark], [Change.Finish] and [Change.Undone].
-    public static final int MARKS = 3;
+    private static final int MARKS = 3;
 
     /// The first log format that allows more than [Proposal#GROUP_MAX] changes in a proposal.
-    public static final int MANY_CHANGES = 4;
+    private static final int MANY_CHANGES = 4;
 
     /// The first log format that supports [Command.UseOwnerNumbers] and [Attributes#DIRECTORY_BITS].
-    public static final int OWNER_NUMBERS = 5;
+    private static final int OWNER_NUMBERS = 5;
     /// The first log format that supports [Command.StepRemoval].
-    public static final int REMOVALS = 6;
+    private static final int REMOVALS = 6;
 
     /// The first log format that supports [HistoryCommand].
-    public static final int HISTORY_COMMANDS = 6;
+    private static final int HISTORY_COMMANDS = 6;
 
     /// The first log format that supports [Command.ReplicateAttributes] and [ExtendedAttributes].
-    public static final int EXTENDED_ATTRIBUTES = 6;
+    private static final int EXTENDED_ATTRIBUTES = 6;
 
     /// The first log format that supports [Change.Relocation#base]. Once the log has a command in this format, an
     /// edit no longer follows a file into a recycle bin.
     public static final int DISCARDING_MOVES = 6;
 
     /// The first log format that supports [Command.SwapLock].
-    public static final int LOCKS = 6;
+    private static final int LOCKS = 6;
 
     /// The first log format that supports [Command.SetCredential].
-    public static final int CREDENTIALS = 6;
+    private static final int CREDENTIALS = 6;
 
     /// The first log format that supports [Command.NoteRecovery].
-    public static final int RECOVERIES = 6;
+    private static final int RECOVERIES = 6;
 
     /// The first log format that supports [Change.Mark#DATABASE].
     public static final int DATABASES = 7;
+
+    /// The first log format that supports [Command.RaiseFormat].
+    private static final int RAISING = 8;
 
     private static final int BY_NUMBER = 1;
 
@@ -92,11 +99,12 @@ public final class CommandCodec {
 
     private CommandCodec() {}
 
-    /// Encodes a command in the oldest format that can express it.
+    /// Encodes a command in the given format. A command for the log must have the cluster's format, so encode it
+    /// with [dev.lockstep.cluster.catalog.Catalog#encode].
     ///
     /// @throws IllegalArgumentException if the command exceeds a limit
-    public static Bytes encode(Command command) {
-        Wire.Command.Builder message = Wire.Command.newBuilder().setFormat(formatFor(command));
+    public static Bytes encode(Command command, int format) {
+        Wire.Command.Builder message = Wire.Command.newBuilder().setFormat(format);
         switch (command) {
             case Command.Propose(Proposal proposal) -> message.setProposal(proposal(proposal));
             case Command.PermitReplacement(NodeId node, StoreId old) ->
@@ -110,6 +118,7 @@ public final class CommandCodec {
                         .setSecretDigest(Messages.share(secret.bytes()))
                         .setNode(node.value())
                         .setStore(store.value()));
+            case Command.RaiseFormat() -> message.setRaisesFormat(true);
             case Command.UseOwnerNumbers() -> message.setOwners(BY_NUMBER);
             case Command.SwapLock swap -> message.setLock(swap.message().toByteString());
             case Command.NoteRecovery(long id) -> message.setRecovery(id);
@@ -129,60 +138,7 @@ public final class CommandCodec {
         return Messages.encode(message.build());
     }
 
-    private static int formatFor(Command command) {
-        return switch (command) {
-            case Command.Propose(Proposal proposal) ->
-                Math.max(
-                        formatFor(proposal.changes()),
-                        proposal.changes().size() > changesMax(MARKS) ? MANY_CHANGES : 1);
-            case Command.PermitReplacement _, Command.Invite _, Command.Admit _ -> 1;
-            case Command.UseOwnerNumbers _ -> OWNER_NUMBERS;
-            case Command.ReplicateAttributes _ -> EXTENDED_ATTRIBUTES;
-            case Command.ChangeHistory _ -> HISTORY_COMMANDS;
-            case Command.StepRemoval _ -> REMOVALS;
-            case Command.SwapLock _ -> LOCKS;
-            case Command.NoteRecovery _ -> RECOVERIES;
-            case Command.SetCredential _ -> CREDENTIALS;
-        };
-    }
-
-    private static int formatFor(List<Change> changes) {
-        int format = 1;
-        for (Change change : changes) {
-            format = Math.max(format, formatFor(change));
-        }
-        return format;
-    }
-
-    private static int formatFor(Change change) {
-        return switch (change) {
-            case Change.Put put when put.isImage() -> DATABASES;
-            case Change.Put put ->
-                Math.max(formatFor(put.attributes()), put.marks().isEmpty() ? 1 : MARKS);
-            case Change.Undone undone -> Math.max(formatFor(undone.attributes()), MARKS);
-            case Change.Finish _ -> MARKS;
-            case Change.Conditional(List<Change.Expected> expected, List<Change> changes) ->
-                Math.max(
-                        formatFor(changes),
-                        expected.stream().anyMatch(one -> one.changed().isPresent()) ? LAST_CHANGE : 1);
-            case Change.SetAttributes set ->
-                set.extended().isPresent()
-                        ? EXTENDED_ATTRIBUTES
-                        : formatFor(new Attributes(set.mode().orElse(0), 0));
-            case Change.Move(List<Change.Relocation> relocations) ->
-                relocations.stream().anyMatch(one -> one.base().isPresent()) ? DISCARDING_MOVES : 1;
-            case Change.Delete _, Change.Release _ -> 1;
-        };
-    }
-
-    private static int formatFor(Attributes attributes) {
-        if (!attributes.extended().isEmpty()) {
-            return EXTENDED_ATTRIBUTES;
-        }
-        return attributes.directoryBits() == 0 ? 1 : OWNER_NUMBERS;
-    }
-
-    public static int changesMax(int format) {
+    private static int changesMax(int format) {
         return format >= MANY_CHANGES ? Proposal.CHANGES_MAX : Proposal.GROUP_MAX;
     }
 
@@ -224,6 +180,9 @@ public final class CommandCodec {
     }
 
     private static Optional<Command> ofNoKind(Wire.Command command, int format) {
+        if (format >= RAISING && command.getRaisesFormat()) {
+            return Optional.of(new Command.RaiseFormat());
+        }
         if (format >= REMOVALS && command.hasRemoval()) {
             Wire.RemovalStep step = Messages.decode(Wire.RemovalStep.parser(), Messages.copy(command.getRemoval()));
             return Optional.of(new Command.StepRemoval(step.getAfter(), VoterRemoval.of(step.getRemoval())));

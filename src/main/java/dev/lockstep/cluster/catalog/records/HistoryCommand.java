@@ -1,6 +1,5 @@
 package dev.lockstep.cluster.catalog.records;
 
-import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Revision;
@@ -14,9 +13,6 @@ import java.util.TreeSet;
 /// A command that changes the history without changing any entry. These commands are idempotent, so duplicates do
 /// not have to be detected.
 public sealed interface HistoryCommand {
-    default Bytes encode() {
-        return CommandCodec.encode(new Command.ChangeHistory(this));
-    }
 
     /// Starts a new time period. [PeakSizes] records the largest size of the folder in each period.
     ///

@@ -17,8 +17,8 @@ import org.apache.ratis.util.ProtoUtils;
 /// Compresses the log entries that the leader sends to a high-latency follower. The follower stores them
 /// uncompressed.
 ///
-/// A compressed request names a Raft group that does not exist. A follower that was downgraded to an older
-/// version therefore refuses the request, instead of storing entries that it cannot read.
+/// A compressed request names a Raft group that does not exist. A follower that does not expand it
+/// therefore refuses the request, instead of storing entries that it cannot read.
 final class CompressedEntries {
     private static final RaftGroupIdProto MARK = ProtoUtils.toRaftGroupIdProtoBuilder(
                     RaftGroupId.valueOf(new UUID(0, 1)))

@@ -115,14 +115,13 @@ final class ConfirmedEntries {
                 .thenCompose(answer -> {
                     End end = own.get();
                     long index = answer.getLong();
-                    // A member that runs the first release of Lockstep sends only a log index, without a term.
-                    boolean isFirstRelease = !answer.hasRemaining();
-                    TermIndex confirmed = TermIndex.valueOf(isFirstRelease ? end.term() : answer.getLong(), index);
+
+                    TermIndex confirmed = TermIndex.valueOf(answer.getLong(), index);
                     if (confirmed.compareTo(TermIndex.valueOf(end.term(), end.lastIndex())) <= 0) {
                         return CompletableFuture.completedFuture(false);
                     }
-                    long neededIndex = isFirstRelease ? index : answer.getLong();
-                    lost.add(TermIndex.valueOf(isFirstRelease ? end.term() : answer.getLong(), neededIndex));
+                    long neededIndex = answer.getLong();
+                    lost.add(TermIndex.valueOf(answer.getLong(), neededIndex));
                     return call(member, end).handle((_, _) -> true);
                 })
                 .exceptionally(_ -> false);
@@ -230,16 +229,12 @@ final class ConfirmedEntries {
         Wire.LogEnd end = Messages.decode(Wire.LogEnd.parser(), request);
         RaftPeerId asking = RaftMembers.peerId(MemberCodec.decode(end.getMember()));
         DivisionInfo info = division.getInfo();
-        if (info.getCurrentRole() == RaftPeerRole.LISTENER || !(info.isLeader() || end.hasTerm())) {
-            throw new IOException("the called node is not the leader");
+        if (info.getCurrentRole() == RaftPeerRole.LISTENER) {
+            throw new IOException("the called node does not vote");
         }
         learn(division);
-        long sent = senders.running(asking)
-                .map(sender -> correct(sender.getFollower(), end))
-                .orElse(-1L);
-        if (!end.hasTerm()) {
-            return Bytes.ofLong(sent);
-        }
+        senders.running(asking).ifPresent(sender -> correct(sender.getFollower(), end));
+
         TermIndex confirmed = ends.of(asking);
         // The answer names a log entry, and the asking node will vote only for candidates that have this
         // entry. The leader names the last entry that the asking node acknowledged. Any other member may lack
@@ -256,9 +251,7 @@ final class ConfirmedEntries {
 
     /// If the follower has lost entries, lowers the last acknowledged index (match index) that the leader has
     /// recorded for that follower.
-    ///
-    /// @return the last log index that the follower had acknowledged before the correction
-    private static long correct(FollowerInfo follower, Wire.LogEnd end) {
+    private static void correct(FollowerInfo follower, Wire.LogEnd end) {
         long confirmed = follower.getMatchIndex();
         if (confirmed > end.getLastIndex()) {
             log.atWarn()
@@ -269,6 +262,5 @@ final class ConfirmedEntries {
                             + " entries");
             follower.setSnapshotIndex(end.getAppliedIndex());
         }
-        return confirmed;
     }
 }

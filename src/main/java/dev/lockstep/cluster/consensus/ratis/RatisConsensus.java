@@ -363,7 +363,7 @@ public final class RatisConsensus implements Consensus {
     }
 
     /// Returns whether a command may enter the log. The size is checked because a leader steps down if it is
-    /// asked to write an oversized entry. Older versions of Lockstep propose oversized commands repeatedly.
+    /// asked to write an oversized entry.
     private boolean isAdmissible(Bytes command) {
         return command.size() <= Limits.COMMAND_BYTES_MAX && machine.isReadable(command);
     }

@@ -2,11 +2,10 @@ package dev.lockstep.cluster.consensus.transport;
 
 import dev.lockstep.base.failure.CodedException;
 import dev.lockstep.base.failure.ErrorCode;
-import dev.lockstep.base.failure.OlderTexts;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
 
-/// Carries the code of a failed call in a gRPC trailer, as `CODE DETAIL`. Older versions ignore the trailer.
+/// Carries the code of a failed call in a gRPC trailer, as `CODE DETAIL`.
 final class ErrorTrailer {
     private static final Metadata.Key<String> KEY = Metadata.Key.of("lockstep-error", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -24,7 +23,8 @@ final class ErrorTrailer {
     static CodedException read(@Nullable Metadata trailers, String message) {
         String value = trailers == null ? null : trailers.get(KEY);
         if (value == null) {
-            return OlderTexts.peerError(message);
+            // gRPC itself has ended the call.
+            return new CodedException(ErrorCode.OTHER, message);
         }
         String[] parts = value.split(" ", 2);
         return new CodedException(ErrorCode.parse(parts[0]), message, parts.length == 2 ? parts[1] : "");

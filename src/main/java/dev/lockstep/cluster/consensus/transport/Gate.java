@@ -2,7 +2,6 @@ package dev.lockstep.cluster.consensus.transport;
 
 import dev.lockstep.base.failure.Causes;
 import dev.lockstep.base.failure.ErrorCode;
-import dev.lockstep.base.failure.OlderTexts;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.cluster.consensus.NodeKey;
@@ -98,11 +97,7 @@ public final class Gate implements ServerInterceptor {
 
     /// @return the reason why the caller's version is incompatible with this node's version, or empty if it is
     ///     compatible
-    private Optional<String> misfit(Metadata headers) {
-        PeerBuild other = PeerBuild.of(headers);
-        if (other == null) {
-            return Optional.empty();
-        }
+    private Optional<String> misfit(PeerBuild other) {
         Optional<String> why = build.misfit(other);
         misfits.values().removeIf(old -> !old.isCurrent());
         misfits.remove(other.node());
@@ -157,12 +152,11 @@ public final class Gate implements ServerInterceptor {
             String why = "this address belongs to " + self.node() + ", but the call is meant for the node with id ";
             return refuse(call, caller, new Refused(why + meantFor));
         }
-        Optional<String> misfit = misfit(headers);
-        if (misfit.isPresent()) {
-            return refuse(call, caller, new Refused(misfit.get()));
-        }
         if (service.equals(PeerPort.SERVICE)) {
-            return Contexts.interceptCall(Context.current().withValue(CALLER, caller), call, headers, next);
+            Optional<String> misfit = misfit(PeerBuild.of(headers, caller.host()));
+            return misfit.isPresent()
+                    ? refuse(call, caller, new Refused(misfit.get()))
+                    : Contexts.interceptCall(Context.current().withValue(CALLER, caller), call, headers, next);
         }
         if (!service.equals(RaftServerProtocolServiceGrpc.SERVICE_NAME)) {
             return refuse(call, caller, new Refused("this node does not accept calls for " + service));
@@ -240,7 +234,7 @@ public final class Gate implements ServerInterceptor {
 
     private static Refused stranger(Caller caller) {
         return caller.store()
-                .map(store -> new Refused(ErrorCode.NOT_A_MEMBER, "the key " + store + " " + OlderTexts.NOT_A_MEMBER))
+                .map(store -> new Refused(ErrorCode.NOT_A_MEMBER, "the key " + store + " is that of no member"))
                 .orElseGet(() -> new Refused("the caller did not present a key"));
     }
 

@@ -2,20 +2,28 @@ package dev.lockstep.cluster.consensus.transport;
 
 import dev.lockstep.base.model.Build;
 import dev.lockstep.base.model.NodeId;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.jspecify.annotations.Nullable;
 
-/// The software version of a node. Each call carries it in a header, as `PROTOCOL OLDEST NODE VERSION`. The first
-/// release of Lockstep sends no such header, and uses protocol 1.
+/// The software version of a node. Each of Lockstep's own calls carries it in a header, as
+/// `PROTOCOL OLDEST NODE VERSION`.
 ///
 /// @param protocol the version of the message and log entry formats, which is higher in newer releases
 /// @param oldest the protocol of the oldest compatible release
 /// @param version the version text that is shown to users
 public record PeerBuild(int protocol, int oldest, String node, String version) {
-    private static final int PROTOCOL = 1;
+    private static final int PROTOCOL = 2;
+    /// The protocol of release 1.2.0.
     private static final int OLDEST = 1;
-    private static final int WORDS = 4;
+    /// Stands for the releases before 1.2.0. They announce protocol 1, too, so only their version tells them apart.
+    private static final int UNSUPPORTED = 0;
+
+    private static final Pattern UNSUPPORTED_VERSION = Pattern.compile("(0|1\\.[01])\\..*");
+    private static final Pattern FORM =
+            Pattern.compile("(?<protocol>\\d{1,9}) (?<oldest>\\d{1,9}) (?<node>\\S+) (?<version>.+)");
     private static final Metadata.Key<String> HEADER =
             Metadata.Key.of("lockstep-build", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -27,20 +35,25 @@ public record PeerBuild(int protocol, int oldest, String node, String version) {
         headers.put(HEADER, protocol + " " + oldest + " " + node + " " + version);
     }
 
-    /// @return null if the header is missing or malformed
-    static @Nullable PeerBuild of(Metadata headers) {
-        String[] words = String.valueOf(headers.get(HEADER)).split(" ", WORDS);
-        try {
-            return words.length < WORDS
-                    ? null
-                    : new PeerBuild(Integer.parseInt(words[0]), Integer.parseInt(words[1]), words[2], words[3]);
-        } catch (NumberFormatException malformed) {
-            return null;
+    /// Reads the header of a call. A caller without a valid header counts as unsupported.
+    ///
+    /// @param host the caller's address, which stands for its name if there is no valid header
+    static PeerBuild of(Metadata headers, String host) {
+        Matcher header = FORM.matcher(Objects.requireNonNullElse(headers.get(HEADER), ""));
+        if (!header.matches()) {
+            return new PeerBuild(UNSUPPORTED, UNSUPPORTED, host, "before 1.0");
         }
+        String version = header.group("version");
+        return new PeerBuild(
+                UNSUPPORTED_VERSION.matcher(version).matches()
+                        ? UNSUPPORTED
+                        : Integer.parseInt(header.group("protocol")),
+                Integer.parseInt(header.group("oldest")),
+                header.group("node"),
+                version);
     }
 
-    /// @return a sentence that says which node to upgrade, or empty if the versions are compatible. Both nodes
-    ///     produce the same sentence
+    /// @return a sentence that says what to upgrade, or empty if the versions are compatible
     Optional<String> misfit(PeerBuild other) {
         if (other.protocol < oldest) {
             return Optional.of(other.tooOldMessage(this));
@@ -49,7 +62,10 @@ public record PeerBuild(int protocol, int oldest, String node, String version) {
     }
 
     private String tooOldMessage(PeerBuild newer) {
-        return "%s runs Lockstep %s, which cannot work with %s on %s: upgrade %s"
-                .formatted(node, version, newer.version, newer.node, node);
+        String remedy = protocol == UNSUPPORTED
+                ? "upgrade all servers to 1.2 first, or stop all servers before you upgrade them"
+                : "upgrade " + node;
+        return "%s runs Lockstep %s, which cannot work with %s on %s: %s"
+                .formatted(node, version, newer.version, newer.node, remedy);
     }
 }

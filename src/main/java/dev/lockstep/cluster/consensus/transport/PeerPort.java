@@ -59,8 +59,7 @@ public final class PeerPort implements PeerCalls {
     /// The name prefix of the calls that nodes may make before they are members.
     public static final String OPEN = "join.";
     private static final MethodDescriptor<Frame, Frame> CALL = method("Call");
-    /// Like [#CALL], but the request and the answer are encoded with [Compression]. Older versions lack this
-    /// method.
+    /// Like [#CALL], but the request and the answer are encoded with [Compression].
     private static final MethodDescriptor<Frame, Frame> COMPRESSED_CALL = method("CompressedCall");
 
     /// The gRPC logger. Its level is raised, so that gRPC does not print a startup message to standard error. The

@@ -177,7 +177,6 @@ public final class Joining implements AutoCloseable {
         /// Whether the inviting member supports witnesses and readers. [#plan] sets the actual value. The
         /// default is true, because `lockstep up` joins without calling [#plan], and every member that
         /// answers a [Bootstrap] supports both roles.
-        private boolean knowsDuties = true;
 
         private Invited(Address inviter, Invitation invitation) throws IOException {
             this.member = new Target(Optional.of(invitation.member()), inviter);
@@ -253,7 +252,6 @@ public final class Joining implements AutoCloseable {
                 }
                 mayIgnoreMore |= !answer.getHasRules();
                 entries = answer.getEntries();
-                knowsDuties = answer.getKnowsDuties();
                 compared += shown.size();
                 shown.clear();
                 progress.accept(compared);
@@ -279,10 +277,6 @@ public final class Joining implements AutoCloseable {
         /// @param isGuessed whether this node's address was detected automatically instead of being configured
         /// @return the address at which the inviting member reached this node
         public Address join(JoinTerms terms, boolean isGuessed) throws IOException, InterruptedException {
-            if (terms.duty() != JoinTerms.Duty.SERVER && !knowsDuties) {
-                throw new IOException("the version of Lockstep at " + member.address()
-                        + " does not support witnesses or readers: upgrade that server first");
-            }
             terms.write(home);
             Wire.AdmitRequest request = Wire.AdmitRequest.newBuilder()
                     .setSecret(Messages.share(secret))
@@ -296,7 +290,7 @@ public final class Joining implements AutoCloseable {
             Wire.AdmitAnswer answer =
                     Messages.decode(Wire.AdmitAnswer.parser(), ask(JoinAnswers.ADMIT, Messages.encode(request)));
             UUID cluster = UUID.fromString(answer.getCluster());
-            Address reached = answer.getAddress().isEmpty() ? address : Address.parse(answer.getAddress());
+            Address reached = Address.parse(answer.getAddress());
             Member admitted = new Member(home.node(), key.store(), reached);
             own.become(new Identity(
                     cluster, admitted, MemberCodec.decode(answer.getMembersList()), answer.getLostStores()));

@@ -29,7 +29,7 @@ public final class Responses {
 
     /// The body of every error response.
     ///
-    /// @param code the stable name of the error; empty if an older node has responded
+    /// @param code the stable name of the error
     public record Failure(String error, String code) {
         /// Describes an error that has no more specific code than that of its HTTP status.
         public static Failure of(int status, String reason) {

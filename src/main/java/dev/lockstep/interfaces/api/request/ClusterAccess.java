@@ -3,8 +3,6 @@ package dev.lockstep.interfaces.api.request;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.cluster.catalog.records.ClusterCredential;
 import dev.lockstep.cluster.catalog.records.Command;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
-import dev.lockstep.cluster.members.Formats;
 import dev.lockstep.interfaces.node.Node;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,12 +55,6 @@ public record ClusterAccess(Node node) {
 
     /// Creates or replaces a credential. Every server that has a quorum accepts it when this method returns.
     public void add(ClusterCredential credential) throws IOException, InterruptedException {
-        Formats formats = node.members().formats();
-        formats.ask(node.questions());
-        Optional<String> obstacle = formats.obstacle(CommandCodec.CREDENTIALS, "credentials that all servers accept");
-        if (obstacle.isPresent()) {
-            throw new IOException(obstacle.get());
-        }
         decide(new Command.SetCredential(credential.name(), Optional.of(credential)));
         if (!withSecret(credential.secret()).equals(Optional.of(credential))) {
             throw new IOException("another credential already uses this secret, or the limit of "

@@ -107,10 +107,6 @@ public final class AccessCommand extends JsonCommand {
                         "/v1/access/add-everywhere",
                         new RequestBodies.ClusterGrant(name, role, secret, directory),
                         TIMEOUT);
-                if (answer.statusCode() == HttpURLConnection.HTTP_NOT_FOUND) {
-                    throw new IOException("the node at " + node.address()
-                            + " is too old for --path and --all-servers; upgrade and restart it first");
-                }
                 Responses.SharedSecret added = answer.as(Responses.SharedSecret.class);
                 secret = added.secret();
                 if (directory != null) {
@@ -162,12 +158,7 @@ public final class AccessCommand extends JsonCommand {
             for (ApiClient node : nodes) {
                 Responses.Done added = node.post("/v1/access/add", new RequestBodies.Grant(name, role, secret), TIMEOUT)
                         .as(Responses.Done.class);
-                String taken = Objects.requireNonNullElse(added.command(), "");
-                if (!secret.isEmpty() && !secret.equals(taken)) {
-                    throw new IOException("the node at " + node.address()
-                            + " runs an older version: restart the node, then repeat this command");
-                }
-                secret = taken;
+                secret = Objects.requireNonNullElse(added.command(), "");
             }
             return secret;
         }

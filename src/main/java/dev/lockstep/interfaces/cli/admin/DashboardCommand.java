@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -103,12 +102,11 @@ public final class DashboardCommand extends ApiCommand {
         return ExitCode.OK;
     }
 
-    /// Builds a link to the dashboard of the folder `own` that contains the sign-in tokens of all folders. The
-    /// token of `own` comes first, because nodes of older versions read only the first token.
+    /// Builds a link to the dashboard of the folder `own` that contains the sign-in tokens of all folders.
     private static String address(Link own, List<Link> all) {
         return own.secret().isEmpty()
                 ? own.page()
-                : Stream.concat(Stream.of(own), all.stream())
+                : all.stream()
                         .map(Link::secret)
                         .filter(secret -> !secret.isEmpty())
                         .distinct()

@@ -82,10 +82,6 @@ public final class SyncCommand extends JsonCommand {
             long millis = shorter(round, Duration.ofNanos(deadline - begun)).toMillis();
             ApiClient.Answer response =
                     client.post(uri, new RequestBodies.Gather(isScan, millis), round.plus(ApiClient.GATHER_MARGIN));
-            if (response.statusCode() == 404) {
-                throw new IOException("the node runs an older version that lacks --from-all. Restart the node with the"
-                        + " current version");
-            }
             GatherReport report = response.as(GatherReport.class);
             // If the request failed before its timeout, waiting longer will not fix the failure.
             boolean isEarly = Duration.ofNanos(System.nanoTime() - begun).toMillis() < millis;
@@ -109,11 +105,6 @@ public final class SyncCommand extends JsonCommand {
         }
         for (String server : report.absent()) {
             LogFormat.tell(server + " does not answer, so its latest changes may be missing from" + " this folder");
-        }
-        for (String server : report.older()) {
-            LogFormat.tell(server
-                    + " runs an older build, so this command waits for that server's whole folder, not only for the"
-                    + " given path");
         }
         return settled(report.done(), report.unsettled());
     }

@@ -55,13 +55,9 @@ public final class TraceCommand extends JsonCommand {
     /// Prints the state of the file on each server. The lines go to standard error, so that scripts that read
     /// standard output get only the table.
     private void printServers(ApiClient client) throws IOException {
-        try {
-            client.get("/v1/state/" + PathArgument.uri(path, client))
-                    .as(Responses.OnServers.class)
-                    .servers()
-                    .forEach(server -> System.err.println(server.line()));
-        } catch (ApiClient.Refused olderNode) {
-            // Lockstep 1.0 does not support this request, so the state on each server is omitted.
-        }
+        client.get("/v1/state/" + PathArgument.uri(path, client))
+                .as(Responses.OnServers.class)
+                .servers()
+                .forEach(server -> System.err.println(server.line()));
     }
 }

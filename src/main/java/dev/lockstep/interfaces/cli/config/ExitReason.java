@@ -1,7 +1,6 @@
 package dev.lockstep.interfaces.cli.config;
 
 import dev.lockstep.base.failure.ErrorCode;
-import dev.lockstep.base.failure.OlderTexts;
 import dev.lockstep.base.model.Build;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.periodic.Defect;
@@ -93,6 +92,9 @@ public final class ExitReason {
 
     public static boolean isOfRemoval(Path state) {
         String[] parts = read(state).orElse("").split(CODE, 2);
-        return (parts.length == 2 ? ErrorCode.parse(parts[1]) : OlderTexts.ofExit(parts[0])) == ErrorCode.REMOVED;
+        // Releases up to 1.1.0 stored only the message.
+        return parts.length == 2
+                ? ErrorCode.parse(parts[1]) == ErrorCode.REMOVED
+                : parts[0].contains(" was removed from the cluster");
     }
 }

@@ -109,11 +109,10 @@ public final class ListCommand extends PathCommand {
     }
 
     /// Formats the list of deleted files. Sizes and times are shown only on a terminal or with `--long`, because
-    /// existing scripts do not expect these columns. They are also omitted if the node runs an older version that
-    /// sends only the paths.
+    /// existing scripts do not expect these columns.
     private String deleted(Listing listing) {
         StringBuilder text = new StringBuilder();
-        if ((isLong || Screen.OUT.isTerminal()) && !listing.deletedFiles().isEmpty()) {
+        if (isLong || Screen.OUT.isTerminal()) {
             Table table = new Table(1);
             listing.deletedFiles()
                     .forEach(file ->

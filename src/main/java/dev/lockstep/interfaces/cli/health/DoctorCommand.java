@@ -134,11 +134,9 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    /// Parses the response. Returns an empty record if the API route is restricted to administrators, or if the
-    /// node is too old to have the route.
+    /// Parses the response. Returns an empty record if the API route is restricted to administrators.
     private static <T extends Record> T ifOffered(ApiClient.Answer answer, Class<T> type) throws IOException {
-        boolean isOffered = answer.statusCode() != HttpURLConnection.HTTP_FORBIDDEN
-                && answer.statusCode() != HttpURLConnection.HTTP_NOT_FOUND;
+        boolean isOffered = answer.statusCode() != HttpURLConnection.HTTP_FORBIDDEN;
         return isOffered ? answer.as(type) : ApiClient.read("", type);
     }
 

@@ -79,8 +79,7 @@ public final class PlaceOffers {
         all().forEach(offer -> LogFormat.tell(offer.fact() + "; to add it on this server, run: " + offer.command()));
     }
 
-    /// Returns all suggestions. The list is empty if the user is not an administrator, or the node runs an older
-    /// version.
+    /// Returns all suggestions. The list is empty if the user is not an administrator.
     List<Offer> all() {
         return cluster.offeredPlaces().stream().map(this::offer).toList();
     }

@@ -147,12 +147,10 @@ public record LockWait(ApiClient client, String uri, boolean isTakeover, Duratio
         if (!(failed instanceof ApiClient.Refused refused)) {
             return "this server's node does not answer";
         }
-        return switch (refused.statusCode()) {
-            case HttpURLConnection.HTTP_UNAVAILABLE -> refused.getMessage();
-            case HttpURLConnection.HTTP_NOT_FOUND ->
-                throw new IOException("this server's node is too old for locks; restart it with the current version");
-            default -> throw refused;
-        };
+        if (refused.statusCode() != HttpURLConnection.HTTP_UNAVAILABLE) {
+            throw refused;
+        }
+        return refused.getMessage();
     }
 
     /// The wait is a separate request that changes nothing. A request that waited and then acquired the lock

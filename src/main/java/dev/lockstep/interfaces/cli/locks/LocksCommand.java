@@ -26,7 +26,7 @@ public final class LocksCommand extends JsonCommand {
         return ExitCode.OK;
     }
 
-    /// Returns the lines about locks for `lockstep status`. There are none if the node is too old for locks.
+    /// Returns the lines about locks for `lockstep status`. There are none if the node refuses the request.
     public static List<String> summary(ApiClient client) throws IOException {
         ApiClient.Answer answer = client.quietly("/v1/locks");
         List<LockState.Holder> locks = answer.statusCode() == HttpURLConnection.HTTP_OK

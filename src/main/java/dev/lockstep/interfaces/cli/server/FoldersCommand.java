@@ -158,8 +158,8 @@ public final class FoldersCommand implements Callable<Integer> {
                 wanted.turnOff(node != null && isAlone(node));
             }
             if (!Polling.every(ASK_AGAIN).atMost(WAIT_MAX).until(() -> !isRunning(file))) {
-                throw new IOException("the node of " + folder + " is still running, possibly because it runs an older"
-                        + " version. Restart the service or `lockstep node`, then repeat this command");
+                throw new IOException("the node of " + folder + " is still running."
+                        + " Restart the service or `lockstep node`, then repeat this command");
             }
             return isChanged;
         }

@@ -3,7 +3,6 @@ package dev.lockstep.interfaces.cli.text;
 import dev.lockstep.base.model.LostStore;
 import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.interfaces.overview.ClusterView;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Exit statuses of all commands.
@@ -38,11 +37,12 @@ public final class ExitCode {
     }
 
     public static int of(ClusterView cluster) {
-        // The field `tone` holds a severity level. Check the severity of each member too, because the
-        // severity of the whole cluster does not reflect failing hooks.
-        List<String> tones = new ArrayList<>(List.of(cluster.verdict().tone()));
-        cluster.nodes().forEach(node -> tones.add(node.tone()));
-        return tones.contains("now") ? NOW : tones.contains("later") ? LATER : OK;
+        // The field `tone` holds the severity of the most urgent finding.
+        return switch (cluster.verdict().tone()) {
+            case "now" -> NOW;
+            case "later" -> LATER;
+            default -> OK;
+        };
     }
 
     /// Returns the more severe of two exit statuses. Commands that act on several folders use this to combine

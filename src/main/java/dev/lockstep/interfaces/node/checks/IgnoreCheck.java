@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,8 +70,7 @@ public final class IgnoreCheck {
         public Ruling {
             problems = List.copyOf(problems);
             generatedProblems = List.copyOf(generatedProblems);
-            // A node of version 1.0 does not send this field.
-            orderedProblems = List.copyOf(Objects.requireNonNullElse(orderedProblems, List.of()));
+            orderedProblems = List.copyOf(orderedProblems);
         }
 
         /// Returns the problems of all three rule files, each prefixed with the name of its file.

@@ -6,7 +6,6 @@ import dev.lockstep.history.verify.SelfCheck;
 import dev.lockstep.replication.replica.DatabaseReport;
 import dev.lockstep.replication.transfer.Receiving;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a node, as the API returns it.
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// @param conflicts the number of conflict copies in the catalog
 /// @param watch the state of the file watch: `ok` or `degraded`
 /// @param watchReason the reason why the file watch is degraded
-/// @param watchCode the error code of `watchReason`; null if there is no reason, or the node is too old
+/// @param watchCode the error code of `watchReason`; null if there is no reason
 /// @param deletionsHalted the reason why deletions are halted; null if deletions are proposed normally
 /// @param haltCode the error code of `deletionsHalted`; null like `watchCode`
 /// @param waiting some of the pending changes that are held back, each with the reason
@@ -123,8 +122,6 @@ public record NodeStatus(
         loosePlaces = List.copyOf(loosePlaces);
         receiving = List.copyOf(receiving);
         peers = List.copyOf(peers);
-        // An older node does not report its databases.
-        databases = Objects.requireNonNullElse(databases, new Databases(List.of(), List.of(), 0));
     }
 
     /// Returns whether a disk is nearly full. The threshold for its free space is 1 GiB or 5 % of its size,

@@ -110,8 +110,7 @@ public final class PathReport {
     /// @param path any path except the root of the folder
     public List<OnServer> of(RelativePath path) throws IOException, InterruptedException {
         Map<NodeId, Own> answers = new TreeMap<>();
-        Own silent = new Own(
-                State.UNKNOWN, 0, "the server does not answer, or runs an older version", "See lockstep status.");
+        Own silent = new Own(State.UNKNOWN, 0, "the server does not answer", "See lockstep status.");
         List<NodeId> asked = peers.addressees();
         asked.forEach(peer -> answers.put(peer, silent));
         peers.answers(STATE, path.toBytes(), TIMEOUT).forEach((peer, answer) -> answers.put(peer, Own.decode(answer)));

@@ -5,7 +5,6 @@ import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Proposal;
 import dev.lockstep.replication.propose.Proposer;
 import dev.lockstep.replication.transfer.PeerContents;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /// The identity of this node, and the connections through which its replica reaches the cluster.
@@ -14,12 +13,10 @@ import java.util.function.Function;
 /// @param incarnation the number of times that this node has started. A number can repeat after a disk is
 ///     restored
 /// @param encoder encodes a proposal as a log command
-/// @param readsImages whether all members can read the images of SQLite databases
 public record ClusterLink(
         String name,
         NodeId node,
         long incarnation,
         PeerContents peers,
         Proposer.Cluster log,
-        Function<Proposal, Bytes> encoder,
-        BooleanSupplier readsImages) {}
+        Function<Proposal, Bytes> encoder) {}

@@ -29,7 +29,7 @@ public final class UndoneCodec {
                 EntryPath.byNames(file.historyPath()),
                 file.observed().content(),
                 file.observed().attributes());
-        return CommandCodec.encode(new Command.Propose(proposal(change)));
+        return CommandCodec.encode(new Command.Propose(proposal(change)), CommandCodec.FORMAT_MIN);
     }
 
     public static Proposal proposal(Change.Undone change) {

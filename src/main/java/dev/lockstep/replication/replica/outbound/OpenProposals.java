@@ -193,7 +193,7 @@ public final class OpenProposals implements TurnTaker {
                 && proposer.hasRoom()
                 && (queued.hasOvertaken()
                         || !proposer.isSaturatedBy(sent.changes().count()))) {
-            sent.send(queued.nextBatch(proposer.fittingBytes(), proposer.changesMax()));
+            sent.send(queued.nextBatch(proposer.fittingBytes()));
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.lockstep.replication.replica.outbound;
 
 import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Proposal;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.order.OrderRules;
 import dev.lockstep.replication.order.PendingChange;
@@ -88,7 +89,7 @@ final class QueuedChanges {
     }
 
     /// Removes and returns as many changes as fit into one proposal, assuming paths of normal length.
-    List<Step.ProposedChange> nextBatch(int fittingBytes, int changesMax) {
+    List<Step.ProposedChange> nextBatch(int fittingBytes) {
         List<Step.ProposedChange> batch = new ArrayList<>();
         int contentBytes = 0;
         int records = 0;
@@ -99,7 +100,7 @@ final class QueuedChanges {
             for (Step.ProposedChange proposed : group) {
                 contentBytes += contentBytes(proposed);
             }
-            boolean isFull = batch.size() + group.size() > changesMax || contentBytes > fittingBytes;
+            boolean isFull = batch.size() + group.size() > Proposal.CHANGES_MAX || contentBytes > fittingBytes;
             if (!batch.isEmpty() && (isFull || !person(group).equals(person(batch)))) {
                 break;
             }

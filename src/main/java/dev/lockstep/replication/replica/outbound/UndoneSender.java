@@ -26,8 +26,7 @@ import org.slf4j.LoggerFactory;
 /// [UnsentRecords], one batch at a time. A record is removed from that queue once the catalog has it. Only the
 /// control loop uses this class.
 public final class UndoneSender implements TurnTaker {
-    /// The delay before a retry. A retry is needed, for example, after a disk error, or while a member runs a
-    /// release that does not support these history records.
+    /// The delay before a retry. A retry is needed, for example, after a disk error.
     private static final long RETRY_NANOS = Duration.ofSeconds(2).toNanos();
 
     /// The maximum size of a batch. It ensures that a batch fits into one proposal, even if its paths are long.
@@ -78,7 +77,7 @@ public final class UndoneSender implements TurnTaker {
 
     /// Reads the oldest batch from the queue. Runs on a worker.
     ///
-    /// @return empty if the batch cannot be read or cannot be sent yet
+    /// @return empty if the batch cannot be read
     private Optional<Loaded> load() {
         try {
             UnsentRecords.Batch batch = unsent.oldest(Proposal.GROUP_MAX, BATCH_BYTES_MAX);
@@ -86,24 +85,13 @@ public final class UndoneSender implements TurnTaker {
                     .flatMap(line -> UndoneCodec.decode(line).stream())
                     .distinct()
                     .toList();
-            return changes.isEmpty() || isReadByAll(changes.getFirst())
-                    ? Optional.of(new Loaded(
-                            batch,
-                            changes.stream()
-                                    .filter(change -> !isRecorded(change))
-                                    .toList()))
-                    : Optional.empty();
+            return Optional.of(new Loaded(
+                    batch,
+                    changes.stream().filter(change -> !isRecorded(change)).toList()));
         } catch (IOException failure) {
             warn(failure);
             return Optional.empty();
         }
-    }
-
-    /// Returns whether all members run a release that can decode the change. If they do not, the encoder replaces
-    /// the change with an empty change, and every attempt would add a useless entry to the Raft log.
-    private boolean isReadByAll(Change.Undone change) {
-        return UndoneCodec.decode(cluster.encoder().apply(UndoneCodec.proposal(change)))
-                .isPresent();
     }
 
     /// Returns whether the history already has the change. The node may have stopped after the change was

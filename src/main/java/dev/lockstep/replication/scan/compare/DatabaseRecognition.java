@@ -14,15 +14,12 @@ import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /// Decides which files are live SQLite databases, and which are their companions. A database becomes live when a
 /// companion appears, or when this node receives an image of it. A database that is only copied stays an ordinary
 /// file.
-///
-/// @param isAgreed whether all members can read images
-public record DatabaseRecognition(ObservedFolder folder, BooleanSupplier isAgreed) {
+public record DatabaseRecognition(ObservedFolder folder) {
     DatabaseFiles filesAt(RelativePath path) {
         return new DatabaseFiles(folder.root(), path);
     }
@@ -105,7 +102,7 @@ public record DatabaseRecognition(ObservedFolder folder, BooleanSupplier isAgree
     }
 
     public boolean isEnabled(RelativePath database) {
-        return !folder.rules().isPlain(database) && isAgreed.getAsBoolean();
+        return !folder.rules().isPlain(database);
     }
 
     public static Optional<RelativePath> databaseOf(RelativePath companion) {

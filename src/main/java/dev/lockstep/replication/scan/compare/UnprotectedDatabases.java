@@ -100,9 +100,6 @@ public final class UnprotectedDatabases {
         if (folder.rules().isPlain(files.path())) {
             return ".lockstepplain lists it; remove it from that list";
         }
-        if (!recognition.isEnabled(files.path())) {
-            return "not every member is known to run version 1.2; upgrade and start all members";
-        }
         return recognition.isReceivedPair(files.path())
                 ? "the server that wrote it last has not converted it yet; start that server"
                 : "it is encrypted or has no journal file; use WAL mode, or move it out of the folder";

@@ -19,6 +19,7 @@ import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
+import dev.lockstep.cluster.catalog.Commands;
 import dev.lockstep.cluster.catalog.RandomProposals;
 import dev.lockstep.cluster.catalog.Scene;
 import dev.lockstep.effort.Effort;
@@ -48,11 +49,11 @@ final class CommandCodecTest {
             Proposal proposal = scene.catalog.read(proposals::next);
             Command command = new Command.Propose(proposal);
 
-            assertThat(CommandCodec.decode(CommandCodec.encode(command))).contains(command);
+            assertThat(CommandCodec.decode(Commands.encode(command))).contains(command);
             scene.propose(proposal);
         }
         Command permit = new Command.PermitReplacement(new NodeId("node3"), new StoreId("0123456789abcdef"));
-        assertThat(CommandCodec.decode(CommandCodec.encode(permit))).contains(permit);
+        assertThat(CommandCodec.decode(Commands.encode(permit))).contains(permit);
     }
 
     @Test
@@ -61,7 +62,7 @@ final class CommandCodecTest {
         Digest digest = Digest.of(bytes);
         Command command = put(new Content.File(digest, 5), List.of(bytes));
 
-        Bytes encoded = CommandCodec.encode(command);
+        Bytes encoded = Commands.encode(command);
 
         assertThat(encoded.toString()).contains(bytes.toString()).doesNotContain(digest.toString());
         assertThat(CommandCodec.decode(encoded)).contains(command);
@@ -71,14 +72,14 @@ final class CommandCodecTest {
     void commandCanReferToALargeFileByHashAndSize() {
         Command command = put(new Content.File(Digest.of(Bytes.utf8("large")), 1L << 40), List.of());
 
-        assertThat(CommandCodec.decode(CommandCodec.encode(command))).contains(command);
+        assertThat(CommandCodec.decode(Commands.encode(command))).contains(command);
     }
 
     @Test
     void unknownFieldsAreSkipped() throws IOException {
         Command command = put(new Content.Directory(), List.of());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        bytes.writeBytes(CommandCodec.encode(command).toArray());
+        bytes.writeBytes(Commands.encode(command).toArray());
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);
         out.writeString(900, "from the future");
         out.writeFixed64(901, 1);
@@ -99,7 +100,7 @@ final class CommandCodecTest {
 
     @Test
     void firstTwoBytesOfACommandContainTheFormatVersion() {
-        Bytes encoded = CommandCodec.encode(put(new Content.Directory(), List.of()));
+        Bytes encoded = CommandCodec.encode(put(new Content.Directory(), List.of()), 1);
         assertThat(encoded.slice(0, 2).toString()).isEqualTo("0801");
         assertThat(CommandCodec.formatOf(encoded)).isEqualTo(1);
         assertThat(CommandCodec.formatOf(Bytes.wrap(new byte[] {8, 127}))).isEqualTo(127);
@@ -110,7 +111,7 @@ final class CommandCodecTest {
 
     @Test
     void aTruncatedCommandIsUnreadable() {
-        Bytes whole = CommandCodec.encode(put(new Content.Directory(), List.of()));
+        Bytes whole = Commands.encode(put(new Content.Directory(), List.of()));
         for (int size = 0; size < whole.size(); size++) {
             assertThat(CommandCodec.decode(whole.slice(0, size))).isEmpty();
         }
@@ -128,7 +129,7 @@ final class CommandCodecTest {
     /// Returns the encoded command, followed by unknown protobuf groups that are nested `depth` levels deep.
     private static Bytes withGroups(Command command, int depth) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        bytes.writeBytes(CommandCodec.encode(command).toArray());
+        bytes.writeBytes(Commands.encode(command).toArray());
         for (int wireType : List.of(WireFormat.WIRETYPE_START_GROUP, WireFormat.WIRETYPE_END_GROUP)) {
             byte[] tags = new byte[depth];
             Arrays.fill(tags, (byte) (7 << 3 | wireType));
@@ -143,10 +144,10 @@ final class CommandCodecTest {
         EntryPath deep = new EntryPath(Collections.nCopies(CommandCodec.DEPTH_MAX, step), Name.of("a"));
         Change put = new Change.Put(deep, Optional.empty(), Revision.NONE, new Content.Directory(), Scene.DIRECTORY);
         Command command = new Command.Propose(new Proposal(OPERATION, List.of(put), List.of()));
-        assertThatThrownBy(() -> CommandCodec.encode(command)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Commands.encode(command)).isInstanceOf(IllegalArgumentException.class);
 
         Command large = put(new Content.Directory(), List.of(Bytes.wrap(new byte[CommandCodec.COMMAND_BYTES_MAX])));
-        assertThat(CommandCodec.decode(CommandCodec.encode(large))).isEmpty();
+        assertThat(CommandCodec.decode(Commands.encode(large))).isEmpty();
     }
 
     @Test
@@ -155,7 +156,7 @@ final class CommandCodecTest {
                 new Content.Symlink(Bytes.EMPTY),
                 new Content.Symlink(Bytes.wrap(new byte[] {'a', 0})),
                 new Content.Symlink(Bytes.wrap(new byte[4096])))) {
-            assertThat(CommandCodec.decode(CommandCodec.encode(put(bad, List.of()))))
+            assertThat(CommandCodec.decode(Commands.encode(put(bad, List.of()))))
                     .isEmpty();
         }
     }
@@ -167,6 +168,6 @@ final class CommandCodecTest {
         Change move = new Change.Move(List.of(relocation, relocation));
         Command command = new Command.Propose(new Proposal(OPERATION, List.of(move), List.of()));
 
-        assertThat(CommandCodec.decode(CommandCodec.encode(command))).isEmpty();
+        assertThat(CommandCodec.decode(Commands.encode(command))).isEmpty();
     }
 }

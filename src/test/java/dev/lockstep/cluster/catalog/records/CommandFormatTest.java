@@ -14,12 +14,19 @@ import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.Scene;
+import dev.lockstep.cluster.catalog.store.MemoryStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests that a command uses log format 2 only if it requires an entry to be completely unchanged. Other commands
-/// still use format 1.
+/// Tests that each command is decoded and applied by the rules of its format, and how the cluster's format follows
+/// from the log.
 final class CommandFormatTest {
     private final Scene scene = new Scene();
 
@@ -33,9 +40,9 @@ final class CommandFormatTest {
         return new Change.Conditional(List.of(expected), List.of(scene.edit(seen, text)));
     }
 
-    private static Bytes encoded(Change change) {
+    private static Bytes encoded(int format, List<Change> changes) {
         return CommandCodec.encode(
-                new Command.Propose(new Proposal(new OperationId(NODE2, 1, 1), List.of(change), List.of())));
+                new Command.Propose(new Proposal(new OperationId(NODE2, 1, 1), changes, List.of())), format);
     }
 
     @Test
@@ -48,18 +55,59 @@ final class CommandFormatTest {
 
         assertThat(scene.at("a").attributes().mode()).isEqualTo(0600);
         assertThat(scene.at("a").content()).isEqualTo(Scene.content("one"));
-        assertThat(scene.catalog.<Integer>read(Catalog.View::format)).isEqualTo(2);
     }
 
     @Test
-    void raftCommandUsesTheOlderEncodingWheneverPossible() {
-        Change.Conditional edit = edit(scene.file("a", "one"), "two");
-        assertThat(CommandCodec.formatOf(encoded(edit))).isEqualTo(2);
-        assertThat(CommandCodec.decode(encoded(edit)).orElseThrow())
-                .isEqualTo(new Command.Propose(new Proposal(new OperationId(NODE2, 1, 1), List.of(edit), List.of())));
-        assertThat(CommandCodec.formatOf(encoded(edit.byContentOnly()))).isEqualTo(1);
-        assertThat(CommandCodec.formatOf(encoded(edit.changes().getFirst()))).isEqualTo(1);
-        assertThat(scene.catalog.<Integer>read(Catalog.View::format)).isEqualTo(1);
+    void clusterHasTheFormatOfRelease12UntilItIsRaised(@TempDir Path directory) throws IOException {
+        MemoryStore store = new MemoryStore();
+        Catalog catalog = new Catalog(store);
+        catalog.apply(1, encoded(1, List.of(Change.nothing())));
+        assertThat(CommandCodec.formatOf(catalog.encode(new Command.UseOwnerNumbers())))
+                .isEqualTo(7);
+
+        assertThat(catalog.apply(2, CommandCodec.encode(new Command.RaiseFormat(), 8))
+                        .result())
+                .isEqualTo(Result.APPLIED);
+        catalog.apply(3, encoded(7, List.of(Change.nothing())));
+
+        assertThat(CommandCodec.formatOf(catalog.encode(new Command.UseOwnerNumbers())))
+                .isEqualTo(8);
+        assertThat(new Catalog(store).clusterFormat()).isEqualTo(8);
+        try (Catalog.Pinned pinned = catalog.pin()) {
+            pinned.writeTo(directory.resolve("snapshot"));
+        }
+        Catalog joiner = new Catalog(new MemoryStore());
+        joiner.install(directory.resolve("snapshot"), 3);
+        assertThat(joiner.clusterFormat()).isEqualTo(8);
+    }
+
+    @Test
+    void raiseIsUnreadableInFormat7AsItIsForRelease12() {
+        assertThat(CommandCodec.decode(CommandCodec.encode(new Command.RaiseFormat(), 7)))
+                .isEmpty();
+    }
+
+    @Test
+    void proposalOfMoreThan64ChangesIsUnreadableBeforeFormat4() {
+        List<Change> changes = Collections.nCopies(65, Change.nothing());
+
+        assertThat(CommandCodec.decode(encoded(4, changes))).isPresent();
+        assertThat(CommandCodec.decode(encoded(3, changes))).isEmpty();
+    }
+
+    /// A stored log has to produce the same tree as it did when it was written.
+    @ParameterizedTest
+    @CsvSource({"5, new", "6, old"})
+    void editFollowsIntoARecycleBinOnlyBeforeFormat6(int format, String inBin) {
+        scene.format = format;
+        Entry seen = scene.file("offer", "old");
+        Change edit = scene.edit(seen, "new");
+        scene.propose(NODE1, new Change.Move(List.of(new Change.Relocation(seen.id(), scene.entryPath("offer.tmp")))));
+        scene.file("offer", "other");
+
+        scene.propose(NODE2, edit);
+
+        assertThat(scene.at("offer.tmp").content()).isEqualTo(Scene.content(inBin));
     }
 
     /// Log format 2 added the field `changed`, and the oldest Lockstep releases ignore that field. To reach the
@@ -73,8 +121,7 @@ final class CommandFormatTest {
             Scene each = new Scene();
             Entry seen = each.file("a", "one");
             Wire.Command.Builder command =
-                    Messages.decode(Wire.Command.parser(), encoded(edit(seen, "two"))).toBuilder()
-                            .setFormat(1);
+                    Messages.decode(Wire.Command.parser(), encoded(1, List.of(edit(seen, "two")))).toBuilder();
             command.getProposalBuilder()
                     .getChangesBuilder(0)
                     .getConditionalBuilder()

@@ -11,6 +11,7 @@ import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.Commands;
 import dev.lockstep.cluster.catalog.Scene;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
 import java.util.HexFormat;
@@ -45,11 +46,10 @@ final class ExtendedAttributesFormatTest {
                         file.id(), file.attributes(), file.attributes().with(TAG)),
                 Change.SetAttributes.between(file.id(), file.attributes(), file.attributes()),
                 move,
-                move.withoutBases());
+                new Change.Move(List.of(new Change.Relocation(file.id(), scene.entryPath("f.tmp")))));
 
         inOlderFormat.forEach((change, older) -> {
-            Bytes encoded = CommandCodec.encode(command(change));
-            assertThat(CommandCodec.formatOf(encoded)).isEqualTo(6);
+            Bytes encoded = CommandCodec.encode(command(change), 6);
             assertThat(CommandCodec.decode(encoded)).contains(command(change));
             byte[] bytes = encoded.toArray();
             bytes[1] = 5;
@@ -62,8 +62,8 @@ final class ExtendedAttributesFormatTest {
         MemoryStore store = new MemoryStore();
         Catalog catalog = new Catalog(store);
 
-        catalog.apply(1, CommandCodec.encode(new Command.ReplicateAttributes(AttributeSelection.USER_AND_NTACL)));
-        catalog.apply(2, CommandCodec.encode(new Command.ReplicateAttributes(AttributeSelection.USER)));
+        catalog.apply(1, Commands.encode(new Command.ReplicateAttributes(AttributeSelection.USER_AND_NTACL)));
+        catalog.apply(2, Commands.encode(new Command.ReplicateAttributes(AttributeSelection.USER)));
 
         assertThat(new Catalog(store).extendedAttributes()).isEqualTo(AttributeSelection.USER_AND_NTACL);
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests what log format 5 adds: the switch to numeric owner ids, and the setgid and sticky bits of directories.
 final class OwnerNumbersFormatTest {
-    private static final Bytes AGREEMENT = CommandCodec.encode(new Command.UseOwnerNumbers());
+    private static final Bytes AGREEMENT = CommandCodec.encode(new Command.UseOwnerNumbers(), 5);
 
     private final Scene scene = new Scene();
 
@@ -54,14 +54,13 @@ final class OwnerNumbersFormatTest {
                 encoded(directory),
                 encoded(new Change.Conditional(List.of(), List.of(directory))),
                 encoded(Scene.mode(file, 01777)))) {
-            assertThat(CommandCodec.formatOf(command)).isEqualTo(5);
-            assertThat(CommandCodec.decode(command).map(CommandCodec::encode)).contains(command);
+
+            assertThat(CommandCodec.decode(command).map(decoded -> CommandCodec.encode(decoded, 5)))
+                    .contains(command);
             byte[] older = command.unsafeArray().clone();
             older[1] = 4;
             assertThat(CommandCodec.decode(Bytes.wrap(older))).isEmpty();
         }
-        assertThat(CommandCodec.formatOf(encoded(put("d", new Content.Directory(), 0775))))
-                .isEqualTo(1);
     }
 
     @Test
@@ -80,6 +79,6 @@ final class OwnerNumbersFormatTest {
 
     private static Bytes encoded(Change change) {
         return CommandCodec.encode(
-                new Command.Propose(new Proposal(new OperationId(Scene.NODE2, 1, 1), List.of(change), List.of())));
+                new Command.Propose(new Proposal(new OperationId(Scene.NODE2, 1, 1), List.of(change), List.of())), 5);
     }
 }

@@ -6,6 +6,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.Commands;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ final class VoterRemovalTest {
     }
 
     private static Bytes step(long after, VoterRemoval removal) {
-        return CommandCodec.encode(new Command.StepRemoval(after, removal));
+        return Commands.encode(new Command.StepRemoval(after, removal));
     }
 
     private boolean isBarred(VoterRemoval removal) {
@@ -53,8 +54,7 @@ final class VoterRemovalTest {
 
     @Test
     void voterRemovalCommandRequiresEncodingVersionSix() {
-        Bytes command = step(7, OF_A);
-        assertThat(CommandCodec.formatOf(command)).isEqualTo(6);
+        Bytes command = CommandCodec.encode(new Command.StepRemoval(7, OF_A), 6);
         assertThat(CommandCodec.decode(command)).contains(new Command.StepRemoval(7, OF_A));
         byte[] older = command.unsafeArray().clone();
         older[1] = 5;

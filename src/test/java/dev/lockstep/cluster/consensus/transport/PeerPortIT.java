@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.base.failure.CodedException;
 import dev.lockstep.base.failure.ErrorCode;
-import dev.lockstep.base.failure.OlderTexts;
+import dev.lockstep.base.model.Build;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Member;
+import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.cluster.consensus.AddressBook;
 import dev.lockstep.cluster.consensus.PeerCalls.Target;
@@ -20,7 +21,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the results and errors that a node gets when it calls another node.
 final class PeerPortIT {
@@ -95,8 +99,8 @@ final class PeerPortIT {
         List<Member> members = RatisCluster.members(2, List.of());
         Member older = members.getFirst();
         Member newer = members.getLast();
-        String why = "node1 runs Lockstep 1.0, which cannot work with 3.0 on node2: upgrade node1";
-        try (PeerPort old = port(older, new PeerBuild(1, 1, "node1", "1.0"));
+        String why = "node1 runs Lockstep 1.2.0, which cannot work with 3.0 on node2: upgrade node1";
+        try (PeerPort old = port(older, new PeerBuild(1, 1, "node1", "1.2.0"));
                 PeerPort current = port(newer, new PeerBuild(3, 2, "node2", "3.0"))) {
             assertThatThrownBy(() -> ask(old, newer)).hasMessageContaining(why);
             assertThatThrownBy(() -> ask(current, older)).hasMessageContaining(why);
@@ -128,7 +132,7 @@ final class PeerPortIT {
                     .containsExactly(ErrorCode.CLONE, "[::1]:8001");
 
             called.serve("echo", (_, _, _) -> {
-                throw new IOException(OlderTexts.CLONE + "a third node", clone);
+                throw new IOException("a third node reports a clone", clone);
             });
             assertThatThrownBy(() -> ask(caller, peer))
                     .extracting(ErrorCode::of)
@@ -136,15 +140,30 @@ final class PeerPortIT {
         }
     }
 
-    @Test
-    void errorWithoutACodeIsReadAsThatOfAnOlderPeer() {
-        assertThat(ErrorTrailer.read(new Metadata(), "no such call: a").code()).isEqualTo(ErrorCode.UNKNOWN_CALL);
+    @ParameterizedTest
+    @ValueSource(strings = {"0.1.0-SNAPSHOT", "1.0.0", "1.1.0"})
+    void peerBefore12IsRefusedWithBothWaysToUpgrade(String version) throws Exception {
+        List<Member> members = RatisCluster.members(2, List.of());
+        Member newer = members.getLast();
+        String why = "node1 runs Lockstep " + version + ", which cannot work with " + Build.VERSION
+                + " on node2: upgrade all servers to 1.2 first, or stop all servers before you upgrade them";
+        try (PeerPort current = port(newer, PeerBuild.own(newer.node()))) {
+            try (PeerPort old = port(members.getFirst(), new PeerBuild(1, 1, "node1", version))) {
+                assertThatThrownBy(() -> ask(old, newer)).hasMessageContaining(why);
+                assertThat(current.misfits()).containsExactly(why);
+            }
+            try (PeerPort upgraded = port(members.getFirst(), new PeerBuild(1, 1, "node1", "1.2.0"))) {
+                assertThat(ask(upgraded, newer)).isEqualTo(Bytes.utf8("hello"));
+                assertThat(current.misfits()).isEmpty();
+            }
+        }
     }
 
-    /// The first release of Lockstep does not send the version header.
     @Test
-    void peerMayOmitTheSoftwareVersionHeader() {
-        assertThat(PeerBuild.of(new Metadata())).isNull();
+    void callerWithoutAVersionIsRefused() {
+        assertThat(PeerBuild.own(new NodeId("node2")).misfit(PeerBuild.of(new Metadata(), "10.0.0.1")))
+                .get(InstanceOfAssertFactories.STRING)
+                .startsWith("10.0.0.1 runs Lockstep before 1.0, which cannot work with");
     }
 
     private static PeerPort port(Member self, PeerBuild build) throws IOException {

@@ -101,14 +101,12 @@ class ExitCodeTest {
                 .containsOnly(code);
     }
 
-    /// Tests the exit status of `--check`. The status depends on the severity (`tone`) of the cluster and of each
-    /// server. Both are needed, because a failing hook raises only the severity of one server.
+    /// Tests the exit status of `--check`, which depends on the severity (`tone`) of the most urgent finding.
     @ParameterizedTest
-    @CsvSource({"ok, ok, 0", "busy, off, 0", "later, off, 8", "ok, later, 8", "now, off, 9"})
-    void clusterHealthDeterminesTheExitStatus(String verdict, String ofOneServer, int code) {
-        assertThat(ExitCode.of(ApiClient.read("""
-                {"verdict": {"tone": "%s"}, "nodes": [{"tone": "ok"}, {"tone": "%s"}]}
-                """.formatted(verdict, ofOneServer), ClusterView.class)))
-                .isEqualTo(code);
+    @CsvSource({"ok, 0", "busy, 0", "later, 8", "now, 9"})
+    void clusterHealthDeterminesTheExitStatus(String verdict, int code) {
+        String cluster = "{\"verdict\": {\"tone\": \"" + verdict + "\"}}";
+
+        assertThat(ExitCode.of(ApiClient.read(cluster, ClusterView.class))).isEqualTo(code);
     }
 }
