@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +62,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The rule is that the committed state wins. A file is in doubt if it differs from its index record and may have
 /// been written between the last sync point and the loss. Such a file is restored from the catalog, unless the
-/// notes in [WaitingChanges] show that a program edited the file. Changes from before the sync point, and changes
+/// notes in [WaitingChanges] show that a program edited the file. Changes from before the sync point, and writes
 /// from after the boot, are ordinary edits.
 ///
 /// This class does not write to the folder. It corrects the folder index, and the next reconciliation plan does
@@ -82,6 +83,9 @@ public final class AfterPowerLoss {
 
     /// The maximum number of revisions that are read from the history of one path and compared with a file.
     private static final int REVISIONS_MAX = 64;
+
+    /// The maximum number of entries that were moved away from one path and are compared with a file at that path.
+    private static final int MOVED_MAX = 64;
 
     private static final int FETCH_SECONDS_MAX = 30;
 
@@ -212,16 +216,38 @@ public final class AfterPowerLoss {
     ///
     /// A file that has no index record, replaced no known file and matches no revision is treated as a new file.
     /// It needs no copy, because nothing replaces it.
+    ///
+    /// A file that a program has changed since the boot is an edit, unless it is a partly written revision.
     private Diagnosis examine(Doubtful file) {
         Item item = file.item();
         IndexRecord base = file.base();
         Optional<HistoryRecord> revision = provenRevision(item, file.path());
-        boolean isNamed = waiting.hasName(item) && (base == null || !isMovedAway(base, file));
+        boolean isChangedSinceBoot = isChangedSinceBoot(item, base);
+        if (isChangedSinceBoot && revision.filter(one -> isTorn(item, one)).isEmpty()) {
+            return new Diagnosis(base, revision, Fate.EDIT, true);
+        }
+        boolean isNamed = (isChangedSinceBoot || waiting.hasName(item)) && (base == null || !isMovedAway(base, file));
         if (base == null ? isUncommittedNewFile(file) : isEdit(file, base, revision)) {
             return new Diagnosis(base, revision, Fate.EDIT, isNamed);
         }
         boolean isUnknown = base != null && revision.isEmpty() && isWorthKeeping(item, base, file.path());
         return new Diagnosis(base, revision, isUnknown && !keep(file) ? Fate.CONFLICT_COPY : Fate.REPLACED, isNamed);
+    }
+
+    /// Returns whether a program has changed the file in any way since the boot. A ctime that the index record
+    /// already has is from the previous run, whose clock may have been ahead.
+    private boolean isChangedSinceBoot(Item item, @Nullable IndexRecord record) {
+        long ctimeNanos = item.stamp().ctimeNanos();
+        return ctimeNanos > loss.beforeNanos()
+                && (record == null || record.stamp().ctimeNanos() != ctimeNanos);
+    }
+
+    /// Returns whether the file has only a part of the revision that [#provenRevision] has found for it. A match
+    /// by size and mtime is not enough here, so a file that is not empty must have been compared byte by byte.
+    private boolean isTorn(Item item, HistoryRecord revision) {
+        return revision.state().orElseThrow().content() instanceof Content.File whole
+                && !whole.equals(item.content())
+                && (item.stamp().sizeBytes() == 0 || Io.orElse(() -> contents.has(whole.digest()), false));
     }
 
     /// Returns whether the notes in [WaitingChanges] show that a program has created the file, and this node has
@@ -254,7 +280,7 @@ public final class AfterPowerLoss {
     /// proposed, because that would revert the committed move on every node.
     private boolean isMovedAway(IndexRecord base, Doubtful file) {
         return !base.diskName().equals(file.item().diskName())
-                && base.id().equals(recent().byOldPath().get(file.path()));
+                && recent().movedFrom(file.path()).contains(base.id());
     }
 
     /// Returns whether the file's content is an uncommitted edit by a program. The evidence comes from the notes
@@ -388,13 +414,31 @@ public final class AfterPowerLoss {
 
     /// Returns whether the power loss may have caused the difference between a file and its index record. That is
     /// possible if the file's ctime is between the last checkpoint and the power loss. The clock may have been
-    /// changed, so [#isOfThisNode] also looks for evidence that does not depend on the clock.
+    /// changed, so [#isOfThisNode] also looks for evidence that does not depend on the clock. A later change
+    /// overwrites the ctime, which [#isUnwrittenSinceBoot] takes into account.
     private boolean isDoubtful(Item item) {
         // SQLite and this node flush a live database, so its image is always a committed state.
         return item.isRead()
                 && observation.isDiffering(item.inode())
                 && !index.databases().contains(item.inode())
-                && (isTouched(item.stamp()) || isOfThisNode(item));
+                && (isTouched(item.stamp()) || isOfThisNode(item) || isUnwrittenSinceBoot(item));
+    }
+
+    /// Returns whether a file with a ctime from after the boot still has bytes that were written just before the
+    /// power loss. A program changes the ctime without writing when it sets the permissions or the owner, renames
+    /// the file, or adds or removes a hard link. None of these repairs the damage, and none changes the mtime.
+    private boolean isUnwrittenSinceBoot(Item item) {
+        Stamp stamp = item.stamp();
+        IndexRecord record = index.record(item.inode());
+        if (!(item.content() instanceof Content.File)
+                || !isChangedSinceBoot(item, record)
+                || stamp.birthNanos() > loss.beforeNanos()
+                || (record != null && record.content().equals(item.content()))) {
+            return false;
+        }
+        RelativePath path = locations.path(item.diskName());
+        return isInDoubt(stamp.mtimeNanos())
+                || (path != null && revisionsInDoubt(item, record, path).anyMatch(one -> hasMtimeOf(one, item)));
     }
 
     /// Returns whether the file differs because one of this node's own writes was lost. This check is for files
@@ -403,12 +447,16 @@ public final class AfterPowerLoss {
     /// If the ctime equals the recorded one but the content differs, no program can have written to the file,
     /// because every write changes the ctime. The inode reached the disk, and the data did not.
     ///
-    /// Otherwise, a file with a ctime from after the power loss was changed by a program, and is not damaged.
+    /// Otherwise, a file with a ctime from after the power loss was changed by a program.
     ///
-    /// A file with a ctime from before the last checkpoint may be damaged if its mtime matches a revision that
-    /// was still current after that checkpoint. Either this node wrote the revision while its clock was behind,
-    /// or the power loss has brought back a file that this node had replaced or removed. In both cases, proposing
-    /// the file could overwrite a committed change with older or incomplete content.
+    /// A file with a ctime from before the last checkpoint has been rolled back if its index record has a ctime
+    /// from after that checkpoint. The record reached the disk, and the change that it describes did not.
+    ///
+    /// Such a file may also be damaged if its mtime matches a revision that was still current after that
+    /// checkpoint. Either this node wrote the revision while its clock was behind, or the power loss has brought
+    /// back a file that this node had replaced or removed. In both cases, proposing the file could overwrite a
+    /// committed change with older or incomplete content. A file that was brought back is recognized by its
+    /// content too, because the history keeps only the last mtime of a revision.
     private boolean isOfThisNode(Item item) {
         IndexRecord record = index.record(item.inode());
         if (record != null
@@ -427,16 +475,35 @@ public final class AfterPowerLoss {
             // The power loss may have undone the removal or the move of a directory, see [LostDirectories].
             return known == null || !known.content().isDirectory() || isChangedSince(known);
         }
+        return (record != null && isTouched(record.stamp()))
+                || revisionsInDoubt(item, record, path)
+                        .anyMatch(one -> hasMtimeOf(one, item) || (record == null && isBroughtBack(one, item)));
+    }
+
+    /// Returns the revisions that this node may have written to the file, or may have replaced or removed, since
+    /// the last checkpoint.
+    private Stream<HistoryRecord> revisionsInDoubt(Item item, @Nullable IndexRecord record, RelativePath path) {
         return revisions(record == null ? EntryId.ROOT : record.id(), path, item.stamp()).stream()
                 .filter(one -> (record == null && one.isCurrent())
                         || one.superseded()
                                         .map(HistoryRecord.Superseded::by)
                                         .orElse(one.revision())
                                         .logIndex()
-                                > loss.syncedIndex())
-                .flatMap(one -> one.state().stream())
-                .anyMatch(
-                        state -> state.attributes().mtimeNanos() == item.stamp().mtimeNanos());
+                                > loss.syncedIndex());
+    }
+
+    private static boolean hasMtimeOf(HistoryRecord revision, Item item) {
+        return revision.state()
+                .filter(state -> state.attributes().mtimeNanos() == item.stamp().mtimeNanos())
+                .isPresent();
+    }
+
+    /// Returns whether the file has the content of a revision that existed at the last checkpoint, and has been
+    /// superseded since.
+    private boolean isBroughtBack(HistoryRecord revision, Item item) {
+        return !revision.isCurrent()
+                && revision.revision().logIndex() <= loss.syncedIndex()
+                && isContentOf(revision, item);
     }
 
     /// Returns whether the file's catalog entry is deleted, or was changed after the last checkpoint.
@@ -481,7 +548,7 @@ public final class AfterPowerLoss {
         if (next != null
                 && next.content() instanceof Content.File
                 && record.content() instanceof Content.File
-                && (next.stamp().ctimeNanos() > loss.beforeNanos() || isEdit(next))) {
+                && isEdit(next)) {
             // A program has replaced the file, either after the power loss or in an edit that WaitingChanges
             // has noted. Keep the index record, so that the new file is proposed as an edit without a
             // conflict.
@@ -516,7 +583,7 @@ public final class AfterPowerLoss {
 
     private boolean isEdit(Item item) {
         Diagnosis diagnosis = diagnoses.get(item);
-        return diagnosis != null && diagnosis.fate() == Fate.EDIT;
+        return diagnosis == null ? item.stamp().ctimeNanos() > loss.beforeNanos() : diagnosis.fate() == Fate.EDIT;
     }
 
     /// Returns whether the nearest existing ancestor of a missing file was changed between the last checkpoint
@@ -726,19 +793,16 @@ public final class AfterPowerLoss {
     /// These are the revisions at the entry's path in the catalog, and the revisions at the file's path on disk.
     /// The two paths differ if, for example, a program has renamed the file over another one.
     ///
-    /// If the file's index record was lost, its catalog entry is unknown. Two more candidates are then added: the
-    /// revisions of an entry that was moved away from this path since the last checkpoint, and a recent revision
-    /// with the file's mtime.
+    /// If the file's index record was lost, its catalog entry is unknown. More candidates are then added: the
+    /// revisions at the [#laterPaths], and a recent revision with the file's mtime.
     private List<HistoryRecord> revisions(EntryId id, RelativePath path, Stamp stamp) {
         List<HistoryRecord> revisions = new ArrayList<>();
         RelativePath now = catalog.read(view -> view.path(id));
         for (RelativePath one : now == null || now.isRoot() ? Set.of(path) : new LinkedHashSet<>(List.of(now, path))) {
             revisions.addAll(catalog.read(view -> view.history(one, REVISIONS_MAX)));
         }
-        EntryId moved = id.equals(EntryId.ROOT) ? recent().byOldPath().get(path) : null;
-        RelativePath movedTo = moved == null ? null : catalog.read(view -> view.path(moved));
-        if (movedTo != null) {
-            revisions.addAll(catalog.read(view -> view.history(movedTo, REVISIONS_MAX)));
+        for (RelativePath later : id.equals(EntryId.ROOT) ? laterPaths(path) : Set.<RelativePath>of()) {
+            revisions.addAll(catalog.read(view -> view.history(later, REVISIONS_MAX)));
         }
         HistoryRecord placed = revisions.isEmpty() || id.equals(EntryId.ROOT)
                 ? recent().byMtime().get(stamp.mtimeNanos())
@@ -754,6 +818,28 @@ public final class AfterPowerLoss {
         // node never wrote them to the folder.
         revisions.removeIf(revision -> revision.what().isLoser());
         return revisions;
+    }
+
+    /// Returns the other paths to which commits since the last checkpoint may have moved a file, by itself or
+    /// together with its directory. For an entry that was deleted afterwards, this is its last path.
+    private Set<RelativePath> laterPaths(RelativePath path) {
+        Set<RelativePath> paths = new LinkedHashSet<>();
+        recent().movedFrom(path).stream()
+                .limit(MOVED_MAX)
+                .flatMap(id -> lastPath(id).stream())
+                .forEach(paths::add);
+        IndexRecord directory = index.at(path.parent());
+        RelativePath directoryPath = directory == null ? null : catalog.path(directory.id());
+        if (directoryPath != null) {
+            paths.add(directoryPath.child(path.name()));
+        }
+        paths.remove(path);
+        return paths;
+    }
+
+    private Optional<RelativePath> lastPath(EntryId id) {
+        return catalog.read(
+                view -> Optional.ofNullable(view.path(id)).or(() -> view.end(id).flatMap(HistoryRecord::path)));
     }
 
     /// Returns whether the file is a partly written copy of `whole`. If this node has the bytes of `whole`, they
