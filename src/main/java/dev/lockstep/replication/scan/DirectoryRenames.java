@@ -110,6 +110,10 @@ final class DirectoryRenames {
     /// Returns whether the earlier scan results for the directory at `to` are still valid. They are valid if the
     /// directory was last scanned at `from`, or if this node made the rename itself. They are not valid if a scan
     /// has found the directory missing in the meantime, because they may have been discarded.
+    ///
+    /// They are also incomplete if the directory has taken the name of another replicated directory. This node may
+    /// have written a new file for that directory just after the rename. The file is then in the wrong directory,
+    /// and no event reports it (see [dev.lockstep.replication.watch.Echo]).
     private boolean isKnownDirectory(RelativePath from, RelativePath to) {
         Observation observation = folder.observation();
         Inode renamed = observation.recordedAt(from);
@@ -124,6 +128,6 @@ final class DirectoryRenames {
                 : observation.item(Inode.of(stamp, new DiskName(Inode.ROOT, to.name())));
         return item != null
                 && !observation.isDiffering(item.inode())
-                && (item.inode().equals(renamed) || item.inode().equals(placed));
+                && item.inode().equals(placed == null ? renamed : placed);
     }
 }

@@ -33,7 +33,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -164,9 +163,15 @@ public final class FolderScanner {
     public ScanResult compare(RelativePath path, Cause cause, boolean mayGrow) {
         return guarded(() -> {
             DiskName diskName = diskName(path);
-            // If the parent directory is missing, compare the parent instead, which marks its children as
-            // missing.
-            return diskName == null ? compare(path.parent(), cause, false) : compare(path, diskName, cause, mayGrow);
+            if (diskName != null) {
+                return compare(path, diskName, cause, mayGrow);
+            }
+            IndexRecord recorded = index.at(path);
+            if (recorded != null) {
+                compareRemainingLinks(Item.of(recorded), null);
+            }
+            // The parent directory is missing, so compare the parent instead, which marks its children as missing.
+            return compare(path.parent(), cause, false);
         });
     }
 
@@ -291,20 +296,16 @@ public final class FolderScanner {
     private ScanResult compare(RelativePath path, DiskName diskName, Cause cause, boolean mayGrow) throws IOException {
         IndexRecord recorded = index.at(diskName);
         Stamp stamp = stat(path, diskName, recorded);
-        if (recorded != null
-                && recorded.inode().name() != 0
-                && recorded.stamp().links() <= FEW_LINKS
-                && (stamp == null || !stamp.isSameInode(recorded.stamp()))) {
-            index.names(recorded.inode()).stream()
-                    .map(index::path)
-                    .filter(Objects::nonNull)
-                    .forEach(open::lostLink);
+        Item before = observation.at(diskName);
+        if (before != null) {
+            compareRemainingLinks(before, stamp);
+        } else if (recorded != null) {
+            compareRemainingLinks(Item.of(recorded), stamp);
         }
         if (stamp == null
                 || stamp.kind() == Kind.SPECIAL
                 || (stamp.kind() == Kind.FILE && databases.isLocalCompanion(path))
                 || isLeftOut(path, diskName, stamp)) {
-            Item before = observation.at(diskName);
             if (before != null) {
                 observation.miss(before.inode());
             }
@@ -568,6 +569,29 @@ public final class FolderScanner {
             RelativePath path = item == null || item.stamp().isUnchangedSince(stamp) ? null : index.path(other);
             if (path != null) {
                 otherLinks.add(path);
+            }
+        }
+    }
+
+    /// Schedules a scan of the other hard links of a file that has lost one of its names. A program may have
+    /// written through that name just before, and the only event of that write leads to a path without the file.
+    ///
+    /// @param before the last known state of the file that had the name
+    /// @param now the stat data of whatever has the name now; null if nothing has it
+    private void compareRemainingLinks(Item before, @Nullable Stamp now) {
+        if (before.inode().name() == 0
+                || before.stamp().links() > FEW_LINKS
+                || (now != null && now.isSameInode(before.stamp()))) {
+            return;
+        }
+        for (IndexRecord other : index.names(before.inode())) {
+            RelativePath path = index.path(other);
+            Stamp stamp = path == null ? null : Io.orNull(() -> root.stat(path));
+            if (path != null && stamp != null && stamp.isSameInode(before.stamp())) {
+                open.lostLink(path);
+                if (!stamp.isUnchangedSince(other.stamp())) {
+                    otherLinks.add(path);
+                }
             }
         }
     }
