@@ -11,6 +11,7 @@ import dev.lockstep.disk.content.StagedName;
 import dev.lockstep.disk.content.UndoneFiles;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.replication.scan.DirtyPaths;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.time.Duration;
@@ -34,6 +35,7 @@ final class Ledger {
 
     private static final int INDEX_LOOKS = 100;
     private static final RelativePath HISTORY = RelativePath.of("history");
+    private static final RelativePath UNDONE_INDEX = RelativePath.of("undone-index");
 
     private final Simulation simulation;
     private final KnownDigests digests = new KnownDigests();
@@ -46,10 +48,11 @@ final class Ledger {
     private final Map<SimulatedMachine, Map<EntryId, Revision>> newestPlaced = new HashMap<>();
     private final Map<Inode, Damage> damaged = new HashMap<>();
     private final List<Owed> committedBeforeLoss = new ArrayList<>();
-    /// The file contents that were written shortly before a power loss and survived it intact.
-    private final Set<Owed> youngAtLoss = new HashSet<>();
-    /// The digests of the reverted (`undone`) file versions that a machine had when its disk was replaced by an
-    /// older image. These versions may be lost.
+    /// The intact file contents that a node cannot tell from damage by their timestamps. They were written shortly
+    /// before a power loss, or between the reboot and the repair while the clock was behind.
+    private final Set<Owed> datedAtLoss = new HashSet<>();
+    /// The digests of the reverted (`undone`) file versions that a machine lost when its disk was replaced by an
+    /// older image.
     private final Set<Digest> restoredAway = new HashSet<>();
     /// For each machine and content digest, the number of files in the folder with that content. The count rises
     /// when such a file appears, and falls when a program overwrites or deletes the file.
@@ -77,7 +80,13 @@ final class Ledger {
     ///
     /// @param isOfUser whether a program had left the file unsynced. The ledger tracks damage to such a file only
     ///     if the folder index records a committed revision for the file
-    private record Damage(SimulatedMachine machine, Digest now, boolean isOfUser) {}
+    /// @param unrecorded the content that the file had before the damage, if the folder index has no record of the
+    ///     file; otherwise null
+    private record Damage(
+            SimulatedMachine machine,
+            Digest now,
+            boolean isOfUser,
+            @Nullable Digest unrecorded) {}
 
     /// A file that a node moved into its folder with an atomic rename.
     record Placed(SimulatedMachine machine, RelativePath path, Digest digest, String text, long atNanos) {}
@@ -153,6 +162,9 @@ final class Ledger {
                 inode);
         owed.put(inode, now);
         owedInOrder.put(now.number(), now);
+        if (machine.lastRun().isClockBehindBeforeRepair(machine.disk().nowNanos())) {
+            datedAtLoss.add(now);
+        }
     }
 
     private void countFiles(SimulatedMachine machine, Digest digest, int files) {
@@ -217,18 +229,13 @@ final class Ledger {
     /// records a committed revision for the file and no program has touched the file since.
     void lost(BeforeLoss before, List<DurabilityModel.Damaged> files) {
         SimulatedMachine machine = before.machine();
-        dev.lockstep.disk.index.FolderIndex index = new dev.lockstep.disk.index.FolderIndex(machine.indexStore());
+        FolderIndex index = new FolderIndex(machine.indexStore());
         // If this power loss removed a file's record from the folder index, forget any earlier damage to the
         // file. The node cannot recognize the damage without that record.
         damaged.entrySet()
                 .removeIf(one -> one.getValue().machine() == machine
                         && one.getValue().isOfUser()
-                        && index.names(new dev.lockstep.disk.index.Inode(
-                                        one.getKey().stamp().device(),
-                                        one.getKey().stamp().inode(),
-                                        one.getKey().stamp().birthNanos(),
-                                        0))
-                                .isEmpty());
+                        && !hasRecord(index, one.getKey()));
         for (DurabilityModel.Damaged file : files) {
             Digest now = digests.of(file.inode());
             boolean isRecorded = index.byContent(file.lost(), INDEX_LOOKS).stream()
@@ -239,7 +246,8 @@ final class Ledger {
                 written.computeIfAbsent(machine, _ -> new HashSet<>()).add(now);
             }
             if ((!file.isOfUser() || isRecorded) && !isSyncedEdit && !isIgnored) {
-                damaged.put(file.inode(), new Damage(machine, now, file.isOfUser()));
+                Digest unrecorded = hasRecord(index, file.inode()) ? null : file.lost();
+                damaged.put(file.inode(), new Damage(machine, now, file.isOfUser(), unrecorded));
             }
         }
         Set<Inode> there = new HashSet<>();
@@ -257,27 +265,43 @@ final class Ledger {
                     committedBeforeLoss.add(one);
                 }
             } else if (!isSettled) {
-                youngAtLoss.add(one);
+                datedAtLoss.add(one);
             }
         });
+    }
+
+    private static boolean hasRecord(FolderIndex index, Inode inode) {
+        Stamp stamp = inode.stamp();
+        return !index.names(new dev.lockstep.disk.index.Inode(stamp.device(), stamp.inode(), stamp.birthNanos(), 0))
+                .isEmpty();
     }
 
     /// Returns whether the node mistook this file content for damage from a power loss, and saved it as a
     /// reverted (`undone`) version. Users must still be able to retrieve such a version at the end of the run.
     boolean isUndoneAfterLoss(Owed one) {
-        return youngAtLoss.contains(one) && undoneCopies(one.machine()).contains(one.digest());
+        return datedAtLoss.contains(one) && undoneCopies(one.machine()).contains(one.digest());
     }
 
+    /// Returns the digests of the versions that the node has saved in `undone/`.
+    ///
+    /// The copy of a file may hold only the bytes that were appended to a committed revision, or may have been
+    /// extended by later versions. Only the index of the copies therefore names the versions. That index omits
+    /// symlinks.
     private Set<Digest> undoneCopies(SimulatedMachine machine) {
         Set<Digest> copies = new HashSet<>();
+        Inode index = machine.disk().findOrNull(machine.state(), UNDONE_INDEX);
+        if (index != null) {
+            Oracle.eachFile(index, RelativePath.ROOT, (path, _) -> {
+                if (path.depth() == 2) {
+                    copies.add(Digest.parse(path.name().toString()));
+                }
+            });
+        }
         Inode undone = machine.disk().findOrNull(machine.state(), UndoneFiles.DIRECTORY);
         if (undone != null) {
-            Oracle.eachFile(undone, RelativePath.ROOT, (path, inode) -> {
-                copies.add(digests.of(inode));
-                // This file holds only the appended bytes of a version, so its digest does not identify the
-                // version. Assume that it may be any version that was written on this machine.
-                if (path.toString().contains(".added-after-")) {
-                    copies.addAll(written.getOrDefault(machine, Set.of()));
+            Oracle.eachFile(undone, RelativePath.ROOT, (_, inode) -> {
+                if (inode.kind == Kind.SYMLINK) {
+                    copies.add(digests.of(inode));
                 }
             });
         }
@@ -286,16 +310,6 @@ final class Ledger {
 
     BeforeLoss beforeRestore(SimulatedMachine machine) {
         restoredAway.addAll(undoneCopies(machine));
-        // A copy that was extended in place still contains its earlier versions, which only the index of the copies
-        // lists.
-        Inode index = machine.disk().findOrNull(machine.state(), RelativePath.of("undone-index"));
-        if (index != null) {
-            Oracle.eachFile(index, RelativePath.ROOT, (path, _) -> {
-                if (path.depth() == 2) {
-                    restoredAway.add(Digest.parse(path.name().toString()));
-                }
-            });
-        }
         return beforeLoss(machine);
     }
 
@@ -305,6 +319,7 @@ final class Ledger {
         SimulatedMachine machine = before.machine();
         damaged.values().removeIf(one -> one.machine() == machine);
         lost(before, List.of());
+        restoredAway.removeAll(undoneCopies(machine));
         newestPlaced.remove(machine);
         restored.add(machine);
         Oracle.eachFile(machine.folder(), RelativePath.ROOT, (_, inode) -> {
@@ -372,10 +387,25 @@ final class Ledger {
             boolean isSame =
                     inode != null && inode.mtimeNanos == put.attributes().mtimeNanos();
             Damage damage = damaged.get(inode);
-            if (isSame && damage != null && file.digest().equals(damage.now())) {
+            if (!isSame || damage == null || !file.digest().equals(damage.now())) {
+                return;
+            }
+            if (isUntraceable(damage, put)) {
+                leaveToUser(machine, inode);
+            } else {
                 simulation.violation("node " + machine.number() + " proposes damage as an edit: " + path + " " + file);
             }
         }
+    }
+
+    /// Returns whether nothing is left by which a node could recognize a damaged file: the power loss has removed
+    /// its index record, and an erasure has removed its revision from the history. The file then looks exactly like
+    /// one that a program has just created. The node may propose it as a new file, but never as an edit of an
+    /// entry.
+    private boolean isUntraceable(Damage damage, Change.Put put) {
+        return damage.unrecorded() != null
+                && simulation.isErased(damage.unrecorded())
+                && put.entry().isEmpty();
     }
 
     private static boolean isInFolder(SimulatedMachine machine, Inode inode) {

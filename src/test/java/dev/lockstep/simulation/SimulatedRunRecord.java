@@ -13,6 +13,7 @@ final class SimulatedRunRecord {
     private boolean isFirst = true;
     private boolean hasBooted;
     private boolean isRecovering;
+    private boolean wasClockBehindAtBoot;
     private long bootNanos;
     /// The time of the node's last write to its databases, in nanoseconds since 1970.
     private long lastWriteNanos;
@@ -26,6 +27,15 @@ final class SimulatedRunRecord {
     void booted(long nowNanos) {
         hasBooted = true;
         bootNanos = nowNanos;
+        wasClockBehindAtBoot = nowNanos <= lastWriteNanos;
+    }
+
+    /// Returns whether the repair after a power loss is still to come or in progress, and the clock is behind. It
+    /// then shows a time that it may also have shown before the power loss.
+    ///
+    /// @param nowNanos the machine's time in nanoseconds since 1970
+    boolean isClockBehindBeforeRepair(long nowNanos) {
+        return (hasBooted || isRecovering) && (wasClockBehindAtBoot || nowNanos < bootNanos);
     }
 
     /// Records that the node is starting, and returns how its previous run ended.
