@@ -130,7 +130,7 @@ public final class OrderRules {
         Optional<Obstacle> cause = earlier.anyFile(file);
         if (cause.isPresent()) {
             Hold hold = hold(HoldReason.EARLIER_FILE, cause.get(), nowNanos);
-            long endNanos = file.span().sinceNanos() + OVERTAKE_AFTER_NANOS;
+            long endNanos = file.span().savedNanos() + OVERTAKE_AFTER_NANOS;
             return Optional.of(
                     hold.retryAt().isPresent()
                             ? hold
@@ -193,6 +193,6 @@ public final class OrderRules {
 
     /// Returns whether the change has been waiting for at least [#OVERTAKE_AFTER_NANOS].
     public static boolean isOverdue(PendingChange<?> change, long nowNanos) {
-        return nowNanos - change.span().sinceNanos() >= OVERTAKE_AFTER_NANOS;
+        return nowNanos - change.span().savedNanos() >= OVERTAKE_AFTER_NANOS;
     }
 }

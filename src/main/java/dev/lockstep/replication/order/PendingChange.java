@@ -73,12 +73,19 @@ public record PendingChange<K>(
     /// @param first the position of the first skipped version; equal to `last` if no version was skipped
     /// @param last the position of the version that is replicated
     /// @param sinceNanos the time at which the change started to wait
+    /// @param savedNanos the time from which [OrderRules#OVERTAKE_AFTER_NANOS] counts. It is later than
+    ///     `sinceNanos` if the file was saved again, and the new version has a waiting time of its own
     /// @param isAfterUnlisted whether the same node may have earlier files that are not among the pending changes
     ///     yet
     public record Span(
-            Optional<NodeId> origin, Completion first, Completion last, long sinceNanos, boolean isAfterUnlisted) {
+            Optional<NodeId> origin,
+            Completion first,
+            Completion last,
+            long sinceNanos,
+            long savedNanos,
+            boolean isAfterUnlisted) {
         public Span between(Completion from, Completion to) {
-            return new Span(origin, from, to, sinceNanos, isAfterUnlisted);
+            return new Span(origin, from, to, sinceNanos, savedNanos, isAfterUnlisted);
         }
     }
 

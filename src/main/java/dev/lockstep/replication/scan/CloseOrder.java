@@ -157,6 +157,7 @@ public final class CloseOrder {
                 position,
                 sequence,
                 clock.getAsLong(),
+                clock.getAsLong(),
                 cause,
                 cause == Cause.WRITTEN ? Queued.Form.FILE : Queued.Form.NAMED_FILE);
         DirtyPaths.DirtyPath hinted = dirty.remove(path);
@@ -217,6 +218,7 @@ public final class CloseOrder {
                 file.closing(),
                 Math.min(file.sequence(), sequence),
                 sinceNanos,
+                file.savedNanos(),
                 cause == Cause.WRITTEN ? cause : file.cause(),
                 file.form());
     }
@@ -302,6 +304,7 @@ public final class CloseOrder {
                     position,
                     position,
                     visit.sequence(),
+                    clock.getAsLong(),
                     clock.getAsLong(),
                     visit.cause(),
                     Queued.Form.FILE));
@@ -522,20 +525,32 @@ public final class CloseOrder {
     }
 
     /// Returns whether a queued file may be scanned now. If an earlier version of a small file is still waiting
-    /// to be proposed, the scan is delayed by up to 2 s. Otherwise each save of a frequently saved file would
-    /// move the file behind all other waiting changes.
+    /// to be proposed, the scan is delayed until that version has waited its 2 s. Otherwise each save of a
+    /// frequently saved file would move the file behind all other waiting changes.
     boolean mayCompare(Queued next) {
         ClosedFile file = closed.get(next.path());
         return file == null
                 || !file.closing.isBefore(next.closing())
                 || isReadVersionKept(next.path())
-                || clock.getAsLong() - (file.isOrdered ? file.seenNanos : file.sinceNanos)
-                        >= OrderRules.OVERTAKE_AFTER_NANOS
+                || hasWaited(file)
                 || !refresh(file)
                 || file.isProposed
-                || !file.item().isRead()
-                || file.item().content().inlineBytes() == 0
-                || isStillOnDisk(file);
+                || !isOnlyInMemory(file);
+    }
+
+    /// Returns whether a version has had enough time to be proposed. The time limit for a version outside ordered
+    /// directories matters only while no plans are made.
+    private boolean hasWaited(ClosedFile file) {
+        return file.isOrdered
+                ? clock.getAsLong() - file.seenNanos >= OrderRules.OVERTAKE_AFTER_NANOS
+                : file.wait.isOver() || clock.getAsLong() - file.savedNanos() >= 2 * OrderRules.OVERTAKE_AFTER_NANOS;
+    }
+
+    /// Returns whether the version that was read has been overwritten, but is small enough to be proposed from
+    /// memory.
+    private boolean isOnlyInMemory(ClosedFile file) {
+        Item item = file.item;
+        return item != null && item.isRead() && item.content().inlineBytes() > 0 && !isStillOnDisk(file);
     }
 
     /// Returns whether the file is unchanged since it was read. This can be true even though a close event for
@@ -551,6 +566,10 @@ public final class CloseOrder {
 
     /// Takes a file out of the scan queue. Call this before the file is scanned.
     ///
+    /// The new version waits for earlier files from the time at which it was saved. If it replaces an unproposed
+    /// version that [#mayCompare] could not protect, it continues the wait of that version instead. Otherwise a
+    /// frequently saved file might never be proposed.
+    ///
     /// @param isAhead whether the file is scanned ahead of the queue order, because few files are waiting in its
     ///     directory
     void take(Queued next, boolean isAhead) {
@@ -558,7 +577,12 @@ public final class CloseOrder {
         if (next.form() == Queued.Form.DIRECTORY) {
             return;
         }
+        ClosedFile before = closed.get(next.path());
+        boolean hasOwnWait = before == null
+                || !isUnproposed(before)
+                || (!before.isOrdered && !before.isAbandoned && isOnlyInMemory(before));
         ClosedFile file = follow(next.path(), next.first(), next.closing(), next.sinceNanos());
+        file.wait = hasOwnWait ? new ClosedFile.Wait(next.savedNanos(), false) : file.wait;
         file.isNamed = next.form() == Queued.Form.NAMED_FILE;
         file.isReadAhead = isAhead;
         file.queuedNanos = next.cause() == Cause.WRITTEN ? clock.getAsLong() : next.sinceNanos();
@@ -573,7 +597,7 @@ public final class CloseOrder {
         ClosedFile before = closed.remove(path);
         uncertain.remove(before);
         ClosedFile file = before != null && isUnproposed(before)
-                ? new ClosedFile(path, earliest(before.first, first), before.closing.max(closing), before.sinceNanos)
+                ? before.replacedBy(earliest(before.first, first), before.closing.max(closing))
                 : new ClosedFile(path, first, closing, sinceNanos);
         file.item = before == null ? null : before.item;
         file.isOrdered = isOrdered(path);
@@ -665,6 +689,7 @@ public final class CloseOrder {
                 last,
                 visit.sequence(),
                 clock.getAsLong(),
+                clock.getAsLong(),
                 visit.cause(),
                 form(stamp, rename != null)));
     }
@@ -674,10 +699,18 @@ public final class CloseOrder {
         ClosedFile file = closed.remove(path);
         uncertain.remove(file);
         pathBytes -= file == null ? 0 : path.heapBytes();
+        long nowNanos = clock.getAsLong();
         Queued read = file == null
-                ? new Queued(path, position, position, 0, clock.getAsLong(), Cause.EVENT, form(stamp, false))
+                ? new Queued(path, position, position, 0, nowNanos, nowNanos, Cause.EVENT, form(stamp, false))
                 : new Queued(
-                        path, file.first, file.closing, 0, file.sinceNanos, Cause.EVENT, form(stamp, file.isNamed));
+                        path,
+                        file.first,
+                        file.closing,
+                        0,
+                        file.sinceNanos,
+                        file.savedNanos(),
+                        Cause.EVENT,
+                        form(stamp, file.isNamed));
         Queued newer = queue.get(path);
         queue.putBack(
                 newer == null
@@ -779,6 +812,7 @@ public final class CloseOrder {
     ///     up again only if they have been scanned in the meantime.
     public List<ClosedFile> waiting(Set<Inode> parked) {
         List<ClosedFile> waiting = new ArrayList<>();
+        long nowNanos = clock.getAsLong();
         closed.values().removeIf(file -> {
             Item item = file.item;
             boolean isKept =
@@ -786,6 +820,7 @@ public final class CloseOrder {
             if (!isKept) {
                 drop(file, item == null ? null : observation.item(item.inode()));
             } else if (!file.isProposed) {
+                file.wait = file.wait.evaluatedAt(nowNanos);
                 waiting.add(file);
             }
             return !isKept;

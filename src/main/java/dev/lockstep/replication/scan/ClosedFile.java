@@ -2,6 +2,7 @@ package dev.lockstep.replication.scan;
 
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.order.Completion;
+import dev.lockstep.replication.order.OrderRules;
 import dev.lockstep.replication.reconcile.Item;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -21,6 +22,7 @@ public final class ClosedFile {
 
     long seenNanos;
     long queuedNanos;
+    Wait wait;
 
     /// The number of the next flush of the kernel's inotify queue after the file was read. Once that flush has
     /// finished, the events of all earlier changes have arrived. See [EventDrains].
@@ -55,12 +57,32 @@ public final class ClosedFile {
     /// Whether this version has a pending proposal.
     boolean isProposed;
 
+    /// The wait of a version for earlier files.
+    ///
+    /// @param isOver whether the ordering rules have been evaluated since the time limit passed
+    record Wait(long savedNanos, boolean isOver) {
+        /// Returns this wait after an evaluation of the ordering rules.
+        Wait evaluatedAt(long nowNanos) {
+            return isOver || nowNanos - savedNanos < OrderRules.OVERTAKE_AFTER_NANOS
+                    ? this
+                    : new Wait(savedNanos, true);
+        }
+    }
+
     ClosedFile(RelativePath path, Completion first, Completion closing, long sinceNanos) {
         this.path = path;
         this.first = first;
         this.closing = closing;
         this.sinceNanos = sinceNanos;
         this.queuedNanos = sinceNanos;
+        this.wait = new Wait(sinceNanos, false);
+    }
+
+    /// Returns a newer version of the file, which continues the wait of this unproposed version.
+    ClosedFile replacedBy(Completion newFirst, Completion newClosing) {
+        ClosedFile next = new ClosedFile(path, newFirst, newClosing, sinceNanos);
+        next.wait = new Wait(savedNanos(), false);
+        return next;
     }
 
     /// Merges two instances that describe the same inode under different names. That happens if a file is renamed
@@ -101,6 +123,11 @@ public final class ClosedFile {
     /// Returns when the node first noticed a version of the file that has not been proposed yet.
     public long sinceNanos() {
         return sinceNanos;
+    }
+
+    /// Returns the time from which this version waits for earlier files. See [CloseOrder#take].
+    public long savedNanos() {
+        return wait.savedNanos();
     }
 
     /// Returns the time at which the file was taken out of the scan queue. In the latency statistics, this time

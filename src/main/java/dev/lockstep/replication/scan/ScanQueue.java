@@ -38,12 +38,14 @@ final class ScanQueue {
     /// @param closing the position in the change order of the latest version
     /// @param sequence the sequence number of the oldest unprocessed change hint for the path
     /// @param sinceNanos the time of that hint
+    /// @param savedNanos the time at which the node noticed the latest version
     record Queued(
             RelativePath path,
             Completion first,
             Completion closing,
             long sequence,
             long sinceNanos,
+            long savedNanos,
             Cause cause,
             Form form)
             implements LocalChange.Unscanned, Comparable<Queued> {

@@ -232,7 +232,7 @@ final class SpilledFiles {
     private void write(ByteBuffer out, Queued file) {
         COMPLETION.writer().accept(out, file.first());
         COMPLETION.writer().accept(out, file.closing());
-        out.putLong(file.sequence()).putLong(file.sinceNanos());
+        out.putLong(file.sequence()).putLong(file.sinceNanos()).putLong(file.savedNanos());
         out.put((byte) CAUSES.indexOf(file.cause())).put((byte) Queued.Form.ALL.indexOf(file.form()));
         paths.writer().accept(out, file.path());
     }
@@ -242,8 +242,9 @@ final class SpilledFiles {
         Completion closing = COMPLETION.reader().apply(in);
         long sequence = in.getLong();
         long sinceNanos = in.getLong();
+        long savedNanos = in.getLong();
         Cause cause = CAUSES.get(in.get());
         Queued.Form form = Queued.Form.ALL.get(in.get());
-        return new Queued(paths.reader().apply(in), first, closing, sequence, sinceNanos, cause, form);
+        return new Queued(paths.reader().apply(in), first, closing, sequence, sinceNanos, savedNanos, cause, form);
     }
 }

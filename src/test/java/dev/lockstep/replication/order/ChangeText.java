@@ -55,6 +55,7 @@ final class ChangeText {
                         Completion.ofEvent(0, positions.getFirst()),
                         Completion.ofEvent(0, positions.getLast()),
                         0,
+                        0,
                         words.contains("unlisted")),
                 words.contains("slow")
                         ? PendingChange.Pace.SLOW

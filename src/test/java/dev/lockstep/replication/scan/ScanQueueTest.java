@@ -88,6 +88,6 @@ final class ScanQueueTest {
 
     private static Queued file(RelativePath path, long sequence) {
         Completion position = Completion.ofEvent(0, sequence);
-        return new Queued(path, position, position, sequence, 7, FolderScanner.Cause.WRITTEN, Queued.Form.FILE);
+        return new Queued(path, position, position, sequence, 7, 8, FolderScanner.Cause.WRITTEN, Queued.Form.FILE);
     }
 }

@@ -234,16 +234,20 @@ final class RemoteChangeFacts {
         // A file that stands in for a deleted predecessor has been outdated since an unknown position.
         boolean isOutdated =
                 lacking.record() != null && lacking.record().revision().equals(Revision.OUTDATED);
+        long sinceNanos = since == null
+                ? backlog.incoming()
+                        .held(id)
+                        .map(before -> before.change().span().sinceNanos())
+                        .orElse(nowNanos)
+                : since.nanos();
+        // Only the current revision can be written. If each revision had a waiting time of its own, a file that is
+        // saved frequently might never be written.
         return new Span(
                 origin,
                 Completion.inLog(isOutdated ? Revision.NONE : range.first()).min(Completion.inLog(last)),
                 Completion.inLog(last),
-                since == null
-                        ? backlog.incoming()
-                                .held(id)
-                                .map(before -> before.change().span().sinceNanos())
-                                .orElse(nowNanos)
-                        : since.nanos(),
+                sinceNanos,
+                sinceNanos,
                 conditions.isComparing()
                         || (since != null
                                 && backlog.incoming()
@@ -383,7 +387,7 @@ final class RemoteChangeFacts {
                 new Lacking(EntryId.ROOT, null, null, null),
                 ChangeKind.SKIPPED,
                 neighbor.place(),
-                new Span(Optional.empty(), Completion.inLog(first), Completion.inLog(last), nowNanos, false),
+                new Span(Optional.empty(), Completion.inLog(first), Completion.inLog(last), nowNanos, nowNanos, false),
                 Pace.USUAL,
                 Optional.empty());
     }

@@ -235,6 +235,7 @@ public final class LocalChangeFacts {
                                     : file.first(),
                             file.closing(),
                             file.sinceNanos(),
+                            file.savedNanos(),
                             file.horizon())
                     : seen.map(Timing::of).orElseGet(() -> withoutEvent(item, kind, place));
             Pace pace = file == null ? Pace.USUAL : unscanned.paceOf(file);
@@ -419,6 +420,7 @@ public final class LocalChangeFacts {
                     at,
                     at,
                     one.sinceNanos(),
+                    one.sinceNanos(),
                     isCertain
                             ? OptionalLong.of(at.isListed() ? scans.lastSequence() : at.sequence())
                             : OptionalLong.empty());
@@ -426,14 +428,20 @@ public final class LocalChangeFacts {
 
         private Span span(Timing timing, ChangeKind kind, Pace pace) {
             boolean isAfterUnlisted = (kind == ChangeKind.NEW_FILE || kind == ChangeKind.EDIT)
-                    && nowNanos - timing.sinceNanos() < OrderRules.OVERTAKE_AFTER_NANOS
+                    && nowNanos - timing.savedNanos() < OrderRules.OVERTAKE_AFTER_NANOS
                     && (timing.horizon().isEmpty()
                             || (pace == Pace.BESIDE_BULK_COPY
                                     ? unscanned.isAnyBesideBulkCopyBefore(
                                             timing.last(), timing.horizon().getAsLong())
                                     : unscanned.isAnyBefore(
                                             timing.last(), timing.horizon().getAsLong(), RelativePath.ROOT)));
-            return new Span(Optional.empty(), timing.first(), timing.last(), timing.sinceNanos(), isAfterUnlisted);
+            return new Span(
+                    Optional.empty(),
+                    timing.first(),
+                    timing.last(),
+                    timing.sinceNanos(),
+                    timing.savedNanos(),
+                    isAfterUnlisted);
         }
 
         /// Returns a reason to hold back the change if earlier changes may still be undetected, and this change
@@ -504,8 +512,9 @@ public final class LocalChangeFacts {
 
     /// The position of a change in the order of local changes.
     ///
+    /// @param savedNanos see [Span#savedNanos]
     /// @param horizon see [ClosedFile#horizon]
-    private record Timing(Completion first, Completion last, long sinceNanos, OptionalLong horizon) {
+    private record Timing(Completion first, Completion last, long sinceNanos, long savedNanos, OptionalLong horizon) {
         /// Computes the position of a change from the file's inotify events. The [#horizon], which limits the
         /// scans that the change waits for, ends just before the last event. That event also triggers the
         /// scan of a new directory's files, and the directory must not wait for its own files.
@@ -514,11 +523,12 @@ public final class LocalChangeFacts {
                     seen.first(),
                     seen.last(),
                     seen.sinceNanos(),
+                    seen.sinceNanos(),
                     OptionalLong.of(seen.last().sequence() - 1));
         }
 
         private Timing noEarlierThan(Completion position) {
-            return new Timing(first, last.max(position), sinceNanos, horizon);
+            return new Timing(first, last.max(position), sinceNanos, savedNanos, horizon);
         }
     }
 }

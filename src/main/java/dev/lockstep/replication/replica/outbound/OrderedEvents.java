@@ -25,9 +25,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// A snapshot of the inotify events in ordered directories, matched with the files that they refer to.
@@ -127,25 +128,31 @@ final class OrderedEvents {
     }
 
     /// Returns placeholders for the versions that may have come and gone without an event. An edit that a listing
-    /// has found may point to such a version, so it forms a batch with the later listed files, which substitute
-    /// for it.
+    /// has found may point to such a version, for which a later listed file substitutes. The edited file may also
+    /// have had such versions itself, at any time. It therefore forms a batch with all listed files.
     static List<PendingChange<Inode>> unobserved(Collection<PendingChange<Inode>> changes) {
-        Map<RelativePath, Completion> firstEdits = new TreeMap<>();
+        Set<RelativePath> edited = new TreeSet<>();
+        Map<RelativePath, Completion> firstFiles = new HashMap<>();
         Map<RelativePath, Completion> lastFiles = new HashMap<>();
         for (PendingChange<Inode> change : changes) {
             Completion position = change.span().last();
             if (change.ordered().isPresent()
                     && position.isListed()
                     && change.kind().isFile()) {
+                firstFiles.merge(change.ordered().get(), position, Completion::min);
                 lastFiles.merge(change.ordered().get(), position, Completion::max);
                 if (change.kind() == ChangeKind.EDIT) {
-                    firstEdits.merge(change.ordered().get(), position, Completion::min);
+                    edited.add(change.ordered().get());
                 }
             }
         }
-        List<PendingChange<Inode>> gaps = new ArrayList<>();
-        firstEdits.forEach((top, first) -> gaps.add(skipped(top, top, first, lastFiles.getOrDefault(top, first))));
-        return gaps;
+        return edited.stream()
+                .map(top -> skipped(
+                        top,
+                        top,
+                        Objects.requireNonNull(firstFiles.get(top)),
+                        Objects.requireNonNull(lastFiles.get(top))))
+                .toList();
     }
 
     private static PendingChange<Inode> skipped(RelativePath directory, Event event) {
@@ -158,7 +165,7 @@ final class OrderedEvents {
                 LocalChangeFacts.NO_FILE,
                 ChangeKind.SKIPPED,
                 new PendingChange.Place(path, Optional.of(directory)),
-                new PendingChange.Span(Optional.empty(), first, last, 0, false),
+                new PendingChange.Span(Optional.empty(), first, last, 0, 0, false),
                 PendingChange.Pace.USUAL,
                 Optional.empty());
     }
