@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -127,6 +128,18 @@ public final class DirtyPaths {
             schedule(path, sequence, before.firstNanos(), before.dueNanos(), use);
         } else {
             schedule(path, sequence, nowNanos, nowNanos + delayNanos, use);
+        }
+    }
+
+    /// Stops waiting for the close events of the files that match. Their scans are due within
+    /// [#SETTLE_LONGEST_NANOS], which leaves time for an event that is merely late.
+    void assumeClosed(Predicate<RelativePath> isClosed, long nowNanos) {
+        for (DirtyPath file :
+                byPath.values().stream().filter(DirtyPath::mayBeOpen).toList()) {
+            if (isClosed.test(file.path())) {
+                long dueNanos = nowNanos + Math.min(file.dueNanos() - nowNanos, SETTLE_LONGEST_NANOS);
+                schedule(file.path(), file.sequence(), file.firstNanos(), dueNanos, Use.CLOSED);
+            }
         }
     }
 

@@ -19,6 +19,7 @@ import dev.lockstep.replication.scan.compare.FolderScanner;
 import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
 import dev.lockstep.replication.scan.compare.LargeReads;
 import dev.lockstep.replication.scan.compare.LiveDatabases;
+import dev.lockstep.replication.scan.compare.OpenFiles.Writers;
 import dev.lockstep.replication.scan.compare.ScanResult;
 import dev.lockstep.replication.scan.compare.SmallContents;
 import dev.lockstep.replication.scan.observed.FolderRules;
@@ -250,6 +251,8 @@ public final class Scans {
     }
 
     private void eventsLost() {
+        // A close event may be among the lost ones.
+        dirty.assumeClosed(path -> scanner.openFiles().writers(path) != Writers.SOME, clock.getAsLong());
         walk.forgetMade();
         if (missing.wasUnwatched()) {
             folder();
@@ -381,6 +384,8 @@ public final class Scans {
 
     /// Schedules a scan of the whole folder, to find changes that caused no inotify event.
     public void folder() {
+        // Close events can be lost unnoticed, too. Without evidence of a loss, only a lease counts as proof.
+        dirty.assumeClosed(path -> scanner.openFiles().writers(path) == Writers.NONE, clock.getAsLong());
         missing.folderScanBegins();
         if (folder.observation().isComplete()) {
             databases().forgetMissing();
@@ -737,9 +742,16 @@ public final class Scans {
         changing().compared(path, item, result, () -> ++lastSequence, nowNanos);
         if (result instanceof ScanResult.Large file) {
             read(path, sequence, file);
+        } else if (result instanceof ScanResult.Unsettled && cause == Cause.SCAN && isClosedInOrder(path)) {
+            // The whole directory waits for the file, so it is not given the usual time to settle.
+            dirty.later(path, sequence, nowNanos, KEPT_POLL_NANOS, Use.NONE);
         } else {
             followUps.take(new Walk.Visit(path, sequence, cause), result, large, nowNanos);
         }
+    }
+
+    private boolean isClosedInOrder(RelativePath path) {
+        return order.isOrdered(path) && scanner.openFiles().writers(path) == Writers.NONE;
     }
 
     private void read(RelativePath path, long sequence, ScanResult.Large file) {

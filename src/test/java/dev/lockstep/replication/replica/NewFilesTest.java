@@ -67,13 +67,15 @@ final class NewFilesTest {
     void fullScanDoesNotProposeAFileThatIsStillBeingWritten() throws Exception {
         int before = solo.proposals();
         create();
-        append("one ");
-        solo.replica().hint(new Hint.DirtySubtree(RelativePath.ROOT));
-        pass(PAUSE_NANOS);
-        solo.replica().hint(new Hint.DirtySubtree(RelativePath.ROOT));
-        hint(Hint.Cause.ATTRIBUTES);
-        pass(PAUSE_NANOS);
-        assertThat(solo.proposals()).isEqualTo(before);
+        try (var _ = Files.newOutputStream(file)) {
+            append("one ");
+            solo.replica().hint(new Hint.DirtySubtree(RelativePath.ROOT));
+            pass(PAUSE_NANOS);
+            solo.replica().hint(new Hint.DirtySubtree(RelativePath.ROOT));
+            hint(Hint.Cause.ATTRIBUTES);
+            pass(PAUSE_NANOS);
+            assertThat(solo.proposals()).isEqualTo(before);
+        }
     }
 
     @Test

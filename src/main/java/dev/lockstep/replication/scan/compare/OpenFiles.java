@@ -29,6 +29,14 @@ public final class OpenFiles {
     /// The names that a log rotation has freed for a new log file.
     private final SequencedSet<RelativePath> rotated = new LinkedHashSet<>();
 
+    /// What the kernel knows about the programs that have a file open for writing.
+    public enum Writers {
+        SOME,
+        NONE,
+        /// The kernel grants no lease and no writer was found, or the file cannot be opened.
+        UNKNOWN
+    }
+
     OpenFiles(FolderRoot root) {
         this.root = root;
     }
@@ -80,6 +88,18 @@ public final class OpenFiles {
     /// not be closed soon.
     boolean isRotated(RelativePath path) {
         return rotated.contains(path);
+    }
+
+    /// Asks the kernel for the writers of a file, regardless of the events.
+    public Writers writers(RelativePath path) {
+        try (FileHandle file = root.openRead(path)) {
+            if (!file.tryToHoldOffWriters()) {
+                return Writers.SOME;
+            }
+            return file.isLeased() ? Writers.NONE : Writers.UNKNOWN;
+        } catch (IOException refused) {
+            return Writers.UNKNOWN;
+        }
     }
 
     /// Returns whether a program has the file open for writing.
