@@ -190,6 +190,11 @@ public final class NewEntries {
             if (refused.errno() != Errno.EXISTS || !ignored.ofExisting().test(at.path())) {
                 throw refused;
             }
+            if (isRecorded(at, to)) {
+                // A user has renamed a replicated directory to this name, where all its files are ignored. Its
+                // index record is needed until the deletion of its old entry is committed.
+                return changed(at);
+            }
             at.root().chmod(at.path(), permissions);
         }
         FailPoint.PLACING_DIRECTORY.pass();
@@ -210,6 +215,11 @@ public final class NewEntries {
         index.put(record);
         observation.settle(record.inode());
         return new StepResult.Done();
+    }
+
+    private boolean isRecorded(Location at, DiskName diskName) throws IOException {
+        Stamp stamp = at.root().stat(at.path());
+        return stamp != null && index.record(Inode.of(stamp, diskName)) != null;
     }
 
     private static Stamp parentStamp(Location at) throws IOException {
