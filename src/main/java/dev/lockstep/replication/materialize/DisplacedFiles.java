@@ -68,27 +68,29 @@ public final class DisplacedFiles {
 
     /// Moves an old revision of a file to the history. The file is deleted instead if it is a local change that
     /// this node has reverted and has already saved a copy of.
-    void keep(Content content, Location file, Stamp stamp) throws IOException {
-        Content.File old =
-                content instanceof Content.File whole ? contents.undone().toKeep(whole) : null;
+    ///
+    /// @param failed runs, on any thread, if the file had to be copied and that failed. The file is then still in
+    ///     its place
+    void keep(Content.File content, Location file, Stamp stamp, Runnable failed) throws IOException {
+        Content.File old = contents.undone().toKeep(content);
         if (old == null) {
             file.root().unlink(file.path());
         } else if (old.equals(content) && stamp.links() == 1 && file.directory().equals(beside)) {
             contents.files().keepDisplaced(old.digest(), file.path(), stamp);
         } else if (old.sizeBytes() > Staging.PROMPT_BYTES_MAX) {
-            workers.execute(() -> copyLater(old, file));
+            workers.execute(() -> copy(old, file, failed));
         } else {
-            copy(old, file);
+            copy(old, file, failed);
         }
     }
 
     /// Moves an old revision to the history like [#keep], but never copies it in the background. Used for files
     /// that the previous run of the node left behind.
-    void keepNow(Content.File old, Location file, Stamp stamp) throws IOException {
+    void keepNow(Content.File old, Location file, Stamp stamp, Runnable failed) throws IOException {
         if (file.directory().equals(beside) && old.equals(contents.undone().toKeep(old))) {
             contents.files().keepDisplaced(old.digest(), file.path(), stamp);
         } else {
-            copy(old, file);
+            copy(old, file, failed);
         }
     }
 
@@ -104,19 +106,26 @@ public final class DisplacedFiles {
 
     /// Disposes of a redundant file. Deletes the file if this node has the same content in another file, and
     /// otherwise moves it to the history like [#keep].
-    void keepSpare(Content content, Location file, Stamp stamp) throws IOException {
-        if (content instanceof Content.File old && contents.isOnDisk(old.digest())) {
+    void keepSpare(Content.File content, Location file, Stamp stamp, Runnable failed) throws IOException {
+        if (contents.isOnDisk(content.digest())) {
             file.root().unlink(file.path());
         } else {
-            keep(content, file, stamp);
+            keep(content, file, stamp, failed);
         }
     }
 
     /// Copies the file to the history and deletes it. Renaming is not possible if the file is on another file
     /// system, and not safe if programs can still write to it through another hard link.
-    private void copy(Content.File old, Location file) throws IOException {
-        copyToHistory(old, file);
-        file.root().unlink(file.path());
+    private void copy(Content.File old, Location file, Runnable failed) {
+        try {
+            copyToHistory(old, file);
+            file.root().unlink(file.path());
+        } catch (IOException refused) {
+            log.atWarn()
+                    .addKeyValue("cause", refused.toString())
+                    .log("copying an old revision to the history failed; the node keeps the file and retries");
+            failed.run();
+        }
     }
 
     /// Copies a file's content to the history. If the node has saved part of that content when it reverted a
@@ -125,17 +134,6 @@ public final class DisplacedFiles {
         Content.File lacking = contents.undone().toKeep(old);
         if (lacking != null) {
             contents.copyToHistory(lacking, file.root(), file.path());
-        }
-    }
-
-    private void copyLater(Content.File old, Location file) {
-        try {
-            copy(old, file);
-        } catch (IOException refused) {
-            // The file stays in the staging directory until the next start.
-            log.atWarn()
-                    .addKeyValue("cause", refused.toString())
-                    .log("copying an old revision to the history failed; the node retries at its next start");
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.disk.content.Receiver;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.Location;
@@ -38,7 +39,9 @@ import org.slf4j.LoggerFactory;
 /// into the folder and becomes a conflict copy. If the node is killed, it finds the file in the staging directory
 /// at its next start.
 ///
-/// Only the control loop uses this class.
+/// A file that could not be copied to the history is watched too, until a later attempt succeeds.
+///
+/// Only the control loop uses this class, except for [#retry].
 public final class DoubtfulFiles {
     private static final long WATCHED_NANOS = Duration.ofMinutes(1).toNanos();
     private static final long EVERY_NANOS = Duration.ofSeconds(2).toNanos();
@@ -57,6 +60,9 @@ public final class DoubtfulFiles {
     private final LongSupplier clock;
     private final Consumer<RelativePath> compare;
     private final Deque<Watched> unread = new ArrayDeque<>();
+    /// The unchanged files that are due for another attempt to copy them to the history.
+    private final Deque<Watched> uncopied = new ArrayDeque<>();
+
     private final Deque<Watched> watched = new ArrayDeque<>();
     /// The files whose stat data has changed, each with a future that completes when the file has been read
     /// again.
@@ -105,6 +111,13 @@ public final class DoubtfulFiles {
         readNext();
     }
 
+    /// Takes over a file that could not be copied to the history. Can be called on any thread.
+    void retry(Displaced displaced, Stamp stamp) {
+        background
+                .loop()
+                .execute(() -> watch(new Watched(displaced, stamp, false, false, clock.getAsLong() + WATCHED_NANOS)));
+    }
+
     /// Adds a leftover file to the history. A leftover file is one that the previous run of the node left in the
     /// staging directory. If a program may still write to the file, the file is also watched for changes. The
     /// caller has verified the file's content.
@@ -114,7 +127,7 @@ public final class DoubtfulFiles {
             isClosed = lease.isCertain() && !lease.isBusy() && isUnchanged(displaced, stamp);
         }
         if (isClosed) {
-            takenOut.keepNow(displaced.content(), displaced.file(), stamp);
+            takenOut.keepNow(displaced.content(), displaced.file(), stamp, () -> retry(displaced, stamp));
         } else {
             add(displaced, stamp);
         }
@@ -153,10 +166,11 @@ public final class DoubtfulFiles {
     }
 
     private void readNext() {
-        while (reads < READS_MAX && !unread.isEmpty()) {
-            Watched next = unread.removeFirst();
+        while (reads < READS_MAX && !(unread.isEmpty() && uncopied.isEmpty())) {
+            boolean isVerified = unread.isEmpty();
+            Watched next = (isVerified ? uncopied : unread).removeFirst();
             reads++;
-            background.run(() -> read(next), result -> {
+            background.run(() -> isVerified ? copy(next) : read(next), result -> {
                 reads--;
                 result.run();
                 Optional.ofNullable(awaited.remove(next.displaced())).ifPresent(read -> read.complete(null));
@@ -175,18 +189,39 @@ public final class DoubtfulFiles {
             if (!takenOut.contents().files().verifyDisplaced(file, stamp, displaced.content())) {
                 return () -> giveBack(displaced, stamp);
             }
-            if (!one.isHistory()) {
-                takenOut.copyToHistory(displaced.content(), displaced.file());
-            }
-            return () -> {
-                compare(new Watched(displaced, stamp, true, one.isLeaseRefused(), one.untilNanos()), false);
-                if (watched.size() > WATCHED_MAX) {
-                    compare(watched.removeFirst(), true);
-                }
-            };
+            return copy(new Watched(displaced, stamp, one.isHistory(), one.isLeaseRefused(), one.untilNanos()));
         } catch (IOException failed) {
             // If the read failed because a program wrote to the file, the next periodic check detects that write.
             return isUnchangedOrUnreadable(one) ? () -> warn(displaced, failed) : () -> watched.addLast(one);
+        }
+    }
+
+    /// Copies a file to the history, unless it is there already. Runs in a worker thread. The content store limits
+    /// how often it really writes a content that the disk has refused.
+    ///
+    /// @return the follow-up action, which the control loop has to run
+    private Runnable copy(Watched one) {
+        Displaced displaced = one.displaced();
+        try {
+            if (!one.isHistory()) {
+                takenOut.copyToHistory(displaced.content(), displaced.file());
+            }
+            return () -> watch(new Watched(displaced, one.stamp(), true, one.isLeaseRefused(), one.untilNanos()));
+        } catch (Receiver.DigestMismatch changed) {
+            return () -> unread.addLast(one);
+        } catch (IOException refused) {
+            return () -> watch(one);
+        }
+    }
+
+    private void watch(Watched one) {
+        if (one.isHistory()) {
+            compare(one, false);
+        } else {
+            watched.addLast(one);
+        }
+        if (watched.size() > WATCHED_MAX) {
+            compare(watched.removeFirst(), true);
         }
     }
 
@@ -206,6 +241,10 @@ public final class DoubtfulFiles {
     /// unchanged and no more writes are expected, removes the file from the staging directory.
     private void compare(Watched one, boolean isLast) {
         Displaced displaced = one.displaced();
+        if (!one.isHistory()) {
+            copyAgain(one, isLast);
+            return;
+        }
         boolean isOver = isLast || clock.getAsLong() - one.untilNanos() >= 0;
         // If the kernel refuses file leases, finding a writer means inspecting the open files of all
         // processes. That is slow, so it is done only in the last check of the file.
@@ -225,6 +264,20 @@ public final class DoubtfulFiles {
             }
         } catch (IOException failed) {
             warn(displaced, failed);
+        }
+    }
+
+    /// @param isLast whether too many files are watched, so that an unchanged file is left to the next start
+    private void copyAgain(Watched one, boolean isLast) {
+        try {
+            if (!isUnchanged(one.displaced(), one.stamp())) {
+                unread.addLast(one);
+            } else if (!isLast) {
+                uncopied.addLast(one);
+            }
+            readNext();
+        } catch (IOException failed) {
+            warn(one.displaced(), failed);
         }
     }
 

@@ -103,12 +103,17 @@ final class Removals {
 
     /// Moves a file to the history after it was renamed from `path` in the folder to `out`.
     void keep(IndexRecord record, RelativePath path, Location out, Stamp stamp, boolean isCertain) throws IOException {
-        if (!isCertain && record.content() instanceof Content.File file) {
-            doubtful.add(new DoubtfulFiles.Displaced(out, file, record.id(), path), stamp);
+        if (!(record.content() instanceof Content.File file)) {
+            out.root().unlink(out.path());
+            return;
+        }
+        DoubtfulFiles.Displaced displaced = new DoubtfulFiles.Displaced(out, file, record.id(), path);
+        if (!isCertain) {
+            doubtful.add(displaced, stamp);
         } else if (record.isSpare()) {
-            doubtful.takenOut().keepSpare(record.content(), out, stamp);
+            doubtful.takenOut().keepSpare(file, out, stamp, () -> doubtful.retry(displaced, stamp));
         } else {
-            doubtful.takenOut().keep(record.content(), out, stamp);
+            doubtful.takenOut().keep(file, out, stamp, () -> doubtful.retry(displaced, stamp));
         }
     }
 
