@@ -6,12 +6,12 @@ import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Entry;
-import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
+import dev.lockstep.cluster.catalog.records.Result;
 import dev.lockstep.cluster.consensus.Commit;
 import dev.lockstep.disk.content.StagedName;
 import dev.lockstep.disk.folder.EntryPermissions;
@@ -23,6 +23,7 @@ import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.replica.ReplicaStatus;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -36,19 +37,25 @@ import java.util.function.Predicate;
 final class Oracle {
     private static final Owners OWNERS = new Owners(() -> 0, () -> false);
 
+    /// A node halts its deletions only if more entries than this are missing, see `docs/backup.md`.
+    private static final int MASS_DELETION = 100;
+
+    /// The time that the cluster gets to replicate the deletions that an administrator has confirmed.
+    private static final int RESUMING_SECONDS = 90;
+
     private final Simulation simulation;
     private final Set<Digest> committed = new HashSet<>();
     private final Map<Digest, Kind> undone = new TreeMap<>();
     private final Set<Digest> inFolders = new HashSet<>();
-    /// The machines that are unable to write some file to their folder. Either an ignored file occupies the path,
-    /// or programs have destroyed the file's content on every server.
-    private final Set<SimulatedMachine> waiting = new HashSet<>();
+    /// The machines that are unable to write some entries to their folder.
+    private final Map<SimulatedMachine, BlockedEntries> blocked = new HashMap<>();
 
     Oracle(Simulation simulation) {
         this.simulation = simulation;
     }
 
     void judge() {
+        simulation.machines().forEach(this::confirmDeletions);
         collectCommitted();
         simulation.machines().forEach(this::collectKept);
         simulation.machines().forEach(this::requireSettled);
@@ -153,36 +160,48 @@ final class Oracle {
 
     // --- checks of each node ---
 
+    /// Imitates an administrator who runs `lockstep resume --deletions`, if the node has rightly halted. That is
+    /// the case if programs deleted more than 100 entries, and most of the folder, before the node started.
+    private void confirmDeletions(SimulatedMachine machine) {
+        SimulatedProcess process = machine.process();
+        if (process == null || machine.deletionsBeforeStart() <= MASS_DELETION) {
+            return;
+        }
+        ReplicaStatus status = status(process);
+        if (status.missing() > Math.max(MASS_DELETION, status.entries() / 2)
+                && status.missing() <= machine.deletionsBeforeStart()) {
+            simulation.tell(machine, "is halted, and its deletions are confirmed", "");
+            process.replica().repairs().resumeDeletions();
+            for (int second = 0; second < RESUMING_SECONDS; second++) {
+                simulation.rest();
+            }
+        }
+    }
+
+    private ReplicaStatus status(SimulatedProcess process) {
+        CompletableFuture<ReplicaStatus> asked = process.replica().status();
+        simulation.rest();
+        return asked.join();
+    }
+
     private void requireSettled(SimulatedMachine machine) {
         SimulatedProcess process = machine.process();
         if (process == null) {
             simulation.violation("node " + machine.number() + " does not run");
             return;
         }
-        CompletableFuture<ReplicaStatus> asked = process.replica().status();
-        simulation.rest();
-        ReplicaStatus status = asked.join();
-        // A move cannot be applied if an ignored file occupies the destination. The replicated file then remains
-        // at its old path.
-        boolean isInTheWay = simulation.hasRules() && !status.unplaceable().isEmpty();
+        ReplicaStatus status = status(process);
         boolean hasOnlyToPlace = status.pending() == 0 && status.unreadable().isEmpty() && status.toPlace() > 0;
-        if (hasOnlyToPlace && (isInTheWay || status.toPlace() <= destroyedEntries(process))) {
-            waiting.add(machine);
+        BlockedEntries excused = hasOnlyToPlace ? new BlockedEntries(machine, simulation.ledger()) : null;
+        if (excused != null && status.toPlace() <= excused.size()) {
+            blocked.put(machine, excused);
         } else if (!status.isSettled()) {
             simulation.violation("node " + machine.number() + " is not settled: " + status);
         }
     }
 
-    /// Returns the number of files whose current content is lost, because programs destroyed it on every server.
-    private long destroyedEntries(SimulatedProcess process) {
-        return process.catalog().walk(view -> view.entriesAfter(EntryId.ROOT, Integer.MAX_VALUE)).stream()
-                .filter(entry -> entry.content() instanceof Content.File file
-                        && simulation.ledger().isDestroyedEverywhere(file.digest()))
-                .count();
-    }
-
     private void requireSameTree(SimulatedMachine machine) {
-        if (waiting.contains(machine) || machine.isWitness()) {
+        if (machine.isWitness()) {
             return;
         }
         Map<RelativePath, String> wanted = new TreeMap<>();
@@ -209,6 +228,9 @@ final class Oracle {
         // they contain an ignored entry.
         all.removeIf(path -> ignored.stream().anyMatch(one -> path.startsWith(one))
                 || (!wanted.containsKey(path) && ignored.stream().anyMatch(one -> one.startsWith(path))));
+        if (blocked.containsKey(machine)) {
+            all.removeIf(blocked.get(machine)::excuses);
+        }
         for (RelativePath path : all) {
             String want = wanted.getOrDefault(path, "nothing");
             String have = found.getOrDefault(path, "nothing");
@@ -334,20 +356,43 @@ final class Oracle {
             }
         }
         for (Ledger.Owed settled : simulation.ledger().settled()) {
-            // An ignored file is never committed, so this check does not apply to runs with ignore rules.
-            if (!simulation.hasRules()
+            if (!settled.machine().ignored().excuses(settled)
                     && !committed.contains(settled.digest())
                     && !undone.containsKey(settled.digest())) {
                 simulation.violation("settled, but never committed: " + settled);
             }
         }
         for (Ledger.Owed owed : simulation.ledger().committedBeforeLoss()) {
-            if (simulation.isInJournal(owed.digest())
-                    && !isKept.test(owed)
-                    && !simulation.ledger().isDestroyedEverywhere(owed.digest())) {
+            if (!isKept.test(owed)
+                    && !simulation.ledger().isDestroyedEverywhere(owed.digest())
+                    && hasTakenEffect(owed.digest())) {
                 simulation.violation("lost with the power, though it was committed: " + owed);
             }
         }
+    }
+
+    /// Returns whether the catalog has applied a proposal with this content. The Raft log alone is no proof,
+    /// because the catalog rejects a proposal that arrives out of order or after its session has ended.
+    private boolean hasTakenEffect(Digest digest) {
+        Catalog replayed = new Catalog(new SimulatedCatalogStore());
+        for (Commit commit : simulation.log().commits()) {
+            if (replayed.apply(commit.logIndex(), commit.command()).result() == Result.APPLIED
+                    && simulation.proposal(commit.logIndex()).stream()
+                            .flatMap(proposal -> proposal.changes().stream())
+                            .anyMatch(
+                                    change -> change.first() instanceof Change.Put put && has(put.content(), digest))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean has(Content content, Digest digest) {
+        return switch (content) {
+            case Content.File file -> file.digest().equals(digest);
+            case Content.Symlink link -> Digest.of(link.target()).equals(digest);
+            case Content.Directory() -> false;
+        };
     }
 
     private void requireNothingTorn() {

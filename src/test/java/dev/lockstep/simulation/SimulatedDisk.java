@@ -47,6 +47,7 @@ final class SimulatedDisk {
     private @Nullable Watcher watcher;
     private @Nullable Witness witness;
     private boolean isUserActing;
+    private long deletionsByPrograms;
 
     /// The content and attributes of one directory, file or symlink.
     static final class Inode {
@@ -220,6 +221,11 @@ final class SimulatedDisk {
         } finally {
             isUserActing = false;
         }
+    }
+
+    /// Returns the number of names that programs have deleted so far.
+    long deletionsByPrograms() {
+        return deletionsByPrograms;
     }
 
     long nowNanos() {
@@ -432,6 +438,7 @@ final class SimulatedDisk {
             inode.self = null;
         }
         freeIfUnused(inode);
+        deletionsByPrograms += isUserActing ? 1 : 0;
         if (inode.links == 0 && isUserActing && witness != null) {
             witness.destroyed(inode);
             witness.forgotten(inode);

@@ -55,7 +55,10 @@ final class SimulatedMachine implements InstantSource {
     private final Set<Long> sessions = new HashSet<>();
     private @Nullable MachineImage image;
     private final SimulatedDiskSpace diskSpace = new SimulatedDiskSpace(this);
+    private final IgnoredFiles ignored;
     private boolean isRemoved;
+    /// The number of names that programs had deleted when the node last started.
+    private long deletionsBeforeStart;
     /// The time since which no fault has prevented the node from detecting and committing local changes.
     private long soundSinceNanos = Long.MAX_VALUE;
 
@@ -85,6 +88,8 @@ final class SimulatedMachine implements InstantSource {
         }
         this.user = new SimulatedUser(this, simulation);
         this.outsideAtFirst = outside();
+        this.ignored = new IgnoredFiles(this, simulation);
+        ignored.watch();
     }
 
     Member member() {
@@ -205,6 +210,7 @@ final class SimulatedMachine implements InstantSource {
             SimulatedProcess started = new SimulatedProcess(this, simulation);
             process = started;
             newestProcess = started;
+            deletionsBeforeStart = disk.deletionsByPrograms();
             soundSinceNanos = simulation.time().nowNanos();
             started.start();
         }
@@ -214,6 +220,14 @@ final class SimulatedMachine implements InstantSource {
     /// apply.
     boolean ignores(RelativePath path, Kind kind) {
         return newestProcess != null && newestProcess.ignores(path, kind);
+    }
+
+    IgnoredFiles ignored() {
+        return ignored;
+    }
+
+    long deletionsBeforeStart() {
+        return deletionsBeforeStart;
     }
 
     void processEnded() {

@@ -75,7 +75,6 @@ final class Simulation {
     private @Nullable NoConflicts noConflicts;
     private @Nullable RoutineOracle routine;
     private final Set<RelativePath> namedPaths = new HashSet<>();
-    private final Set<Content> namedContents = new HashSet<>();
     private int stepsLeft = STEPS_MAX;
     private int deaths;
     private long hash = 17;
@@ -517,14 +516,6 @@ final class Simulation {
         return namedPaths;
     }
 
-    /// Returns whether the file content has appeared in the journal of accepted changes. The Raft log alone is no
-    /// proof of acceptance, because the catalog rejects proposals that arrive out of order.
-    boolean isInJournal(Digest digest) {
-        return namedContents.stream()
-                .anyMatch(
-                        one -> one instanceof Content.File file && file.digest().equals(digest));
-    }
-
     /// Returns the machines that have not been removed from the cluster.
     List<SimulatedMachine> machines() {
         return machines.stream().filter(machine -> !machine.isRemoved()).toList();
@@ -562,7 +553,6 @@ final class Simulation {
                 erasures().ifPresent(oracle -> oracle.committed(catalog));
                 for (JournalLine line : catalog.<List<JournalLine>>read(view -> view.journal(logIndex - 1, 1))) {
                     namedPaths.add(line.path());
-                    namedContents.add(line.entry().content());
                     ledger.growth().committed(line);
                 }
             }
