@@ -803,7 +803,19 @@ public final class Catalog implements AutoCloseable {
     }
 
     /// The catalog at one log index, unaffected by later commits.
-    public record Pinned(long appliedIndex, OrderedStore.Pin pin) implements AutoCloseable {
+    public static final class Pinned implements AutoCloseable {
+        private final long appliedIndex;
+        private final OrderedStore.Pin pin;
+
+        Pinned(long appliedIndex, OrderedStore.Pin pin) {
+            this.appliedIndex = appliedIndex;
+            this.pin = pin;
+        }
+
+        public long appliedIndex() {
+            return appliedIndex;
+        }
+
         /// Writes the state to a snapshot file for [#install]. The caller has to fsync the file. Any thread
         /// may call this.
         public void writeTo(Path file) throws IOException {

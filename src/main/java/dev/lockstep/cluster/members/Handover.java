@@ -14,11 +14,24 @@ import java.util.Optional;
 
 /// Prepares the cluster for losing the machine of a voter, which remains a member in the meantime. The methods
 /// block, and are safe to retry. Thread-safe.
-public record Handover(
-        Members members, Consensus consensus, Catalog catalog, PeerQuestions questions, Departure.Survey survey) {
+public final class Handover {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration COPYING_PATIENCE = Duration.ofSeconds(20);
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
+
+    private final Members members;
+    private final Consensus consensus;
+    private final Catalog catalog;
+    private final PeerQuestions questions;
+    private final Departure.Survey survey;
+
+    Handover(Members members, Consensus consensus, Catalog catalog, PeerQuestions questions, Departure.Survey survey) {
+        this.members = members;
+        this.consensus = consensus;
+        this.catalog = catalog;
+        this.questions = questions;
+        this.survey = survey;
+    }
 
     /// Makes a reader a voter, waits until the remaining servers have the voter's file contents, and then makes
     /// the voter a reader (see [RemovalRun]).

@@ -46,9 +46,7 @@ import java.util.stream.Stream;
 /// several keys use the same token, `Admissions` in the catalog accepts only the first key in the log. A node
 /// with an admitted key may then ask to be added to the member list. A node is trusted only once it is in that
 /// list, because [KnownMembers] checks every other call against the list.
-public record JoinAnswers(
-        UUID cluster, Members members, Catalog catalog, FolderRoot folder, PeerCalls calls, InstantSource clock)
-        implements PeerCalls.Service {
+public final class JoinAnswers implements PeerCalls.Service {
     public static final String PREFIX = PeerPort.OPEN;
     public static final String PLAN = PREFIX + "plan";
     public static final String ADMIT = PREFIX + "admit";
@@ -67,6 +65,23 @@ public record JoinAnswers(
 
     /// This timeout is long, because the first TLS handshake of a new process takes seconds on a busy machine.
     private static final Duration HERE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final UUID cluster;
+    private final Members members;
+    private final Catalog catalog;
+    private final FolderRoot folder;
+    private final PeerCalls calls;
+    private final InstantSource clock;
+
+    public JoinAnswers(
+            UUID cluster, Members members, Catalog catalog, FolderRoot folder, PeerCalls calls, InstantSource clock) {
+        this.cluster = cluster;
+        this.members = members;
+        this.catalog = catalog;
+        this.folder = folder;
+        this.calls = calls;
+        this.clock = clock;
+    }
 
     @Override
     public Bytes serve(Caller caller, String method, Bytes request) throws IOException, InterruptedException {

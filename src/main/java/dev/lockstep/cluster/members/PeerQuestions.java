@@ -19,14 +19,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends requests to the other members. Thread-safe.
-///
-/// @param audience supplies the members that [#askAll] queries: the servers, the voters, or all members that have
-///     the folder
-public record PeerQuestions(Member self, PeerCalls calls, Supplier<List<Member>> audience, Supplier<List<Member>> all) {
+public final class PeerQuestions {
     /// The name of the call that asks a member for its status. Every version supports it.
     public static final String REPORT = "overview.report";
 
     private static final Logger log = LoggerFactory.getLogger(PeerQuestions.class);
+
+    private final Member self;
+    private final PeerCalls calls;
+    private final Supplier<List<Member>> audience;
+    private final Supplier<List<Member>> all;
+
+    /// @param audience supplies the members that [#askAll] queries: the servers, the voters, or all members that have
+    ///     the folder
+    public PeerQuestions(Member self, PeerCalls calls, Supplier<List<Member>> audience, Supplier<List<Member>> all) {
+        this.self = self;
+        this.calls = calls;
+        this.audience = audience;
+        this.all = all;
+    }
 
     boolean isSelf(NodeId node) {
         return node.equals(self.node());

@@ -25,11 +25,23 @@ import java.util.Optional;
 
 /// Computes what an erasure would remove, and starts erasures by writing a command to the log. Thread-safe; the
 /// methods block.
-public record Eraser(NodeId self, Catalog catalog, Consensus consensus, Workspace workspace) {
+public final class Eraser {
     /// How long to wait for a quorum, and for an earlier erasure to finish removing records from the catalog.
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final Duration RETRY = Duration.ofMillis(200);
+
+    private final NodeId self;
+    private final Catalog catalog;
+    private final Consensus consensus;
+    private final Workspace workspace;
+
+    public Eraser(NodeId self, Catalog catalog, Consensus consensus, Workspace workspace) {
+        this.self = self;
+        this.catalog = catalog;
+        this.consensus = consensus;
+        this.workspace = workspace;
+    }
 
     /// @param untilIndex only versions that were superseded up to this log index are erased. [Long#MAX_VALUE]
     ///     selects all old versions

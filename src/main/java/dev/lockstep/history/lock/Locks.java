@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /// Serves the requests for cluster locks on one node. It reads the catalog, lets [LockLeases] decide, and proposes
 /// the resulting commands. Thread-safe; the methods block.
-public record Locks(Catalog catalog, Consensus consensus, LogProgress progress, LockHandover files, LockLeases leases) {
-
+public final class Locks {
     public static final Duration SWEEP_EVERY = Duration.ofSeconds(2);
 
     private static final Duration SWAP_TIMEOUT = Duration.ofSeconds(4);
@@ -32,6 +31,24 @@ public record Locks(Catalog catalog, Consensus consensus, LogProgress progress, 
     private static final int SWAPS_MAX = 5;
 
     private static final Logger log = LoggerFactory.getLogger(Locks.class);
+
+    private final Catalog catalog;
+    private final Consensus consensus;
+    private final LogProgress progress;
+    private final LockHandover files;
+    private final LockLeases leases;
+
+    public Locks(Catalog catalog, Consensus consensus, LogProgress progress, LockHandover files, LockLeases leases) {
+        this.catalog = catalog;
+        this.consensus = consensus;
+        this.progress = progress;
+        this.files = files;
+        this.leases = leases;
+    }
+
+    public LockHandover files() {
+        return files;
+    }
 
     /// Thrown if no majority of the nodes answers. The request may be repeated.
     public static final class NoQuorum extends IOException {

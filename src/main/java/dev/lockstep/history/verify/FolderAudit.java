@@ -22,10 +22,22 @@ import org.jspecify.annotations.Nullable;
 
 /// Compares the catalog, the folder index and the files on disk of one node, without changing anything.
 /// Thread-safe.
-public record FolderAudit(NodeId node, Catalog catalog, FolderIndex index, FolderRoot root) {
+public final class FolderAudit {
     private static final int DIFFERENCES_MAX = 200;
     private static final int COMPARISONS_MAX = 3;
     private static final int PAGE_ENTRIES = 512;
+
+    private final NodeId node;
+    private final Catalog catalog;
+    private final FolderIndex index;
+    private final FolderRoot root;
+
+    public FolderAudit(NodeId node, Catalog catalog, FolderIndex index, FolderRoot root) {
+        this.node = node;
+        this.catalog = catalog;
+        this.index = index;
+        this.root = root;
+    }
 
     /// Compares the folder with the catalog. A commit that has not been written to the folder yet looks like a
     /// difference. If commits arrive meanwhile, the comparison therefore runs up to three times.

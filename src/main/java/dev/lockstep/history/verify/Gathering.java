@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 /// First, each member that responds within 5 s commits its changes below the path. This node then obtains a read
 /// index, which includes these commits. Finally, this node waits until the commits have been written to its
 /// folder.
-public record Gathering(NodeId self, Folder folder, PeerQuestions questions) {
+public final class Gathering {
     public static final String COMMITTED = "verify.committed";
 
     /// How long a member may take to respond before it is skipped. This timeout is longer than for `sync --up`,
@@ -37,6 +37,10 @@ public record Gathering(NodeId self, Folder folder, PeerQuestions questions) {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
     private static final Duration CALL_AGAIN = Duration.ofMillis(250);
     private static final HexFormat HEX = HexFormat.of();
+
+    private final NodeId self;
+    private final Folder folder;
+    private final PeerQuestions questions;
 
     /// The operations that run on this node. Each waiting method returns an empty list on success. After a
     /// timeout, the method returns one message for each cause.
@@ -62,6 +66,12 @@ public record Gathering(NodeId self, Folder folder, PeerQuestions questions) {
             return Bytes.utf8(left(deadline).toMillis() + " " + rescan + " "
                     + HEX.formatHex(top.toBytes().unsafeArray()));
         }
+    }
+
+    Gathering(NodeId self, Folder folder, PeerQuestions questions) {
+        this.self = self;
+        this.folder = folder;
+        this.questions = questions;
     }
 
     /// @param rescan whether each member scans its whole folder first, to find changes that caused no events

@@ -18,10 +18,21 @@ import java.util.Set;
 
 /// Checks whether a voter can leave the cluster safely. Asks each server which file contents would have too few
 /// copies without that voter. This class also answers such requests from other nodes. Thread-safe.
-public record HolderSurvey(NodeId self, PeerLink link, ContentSearch search, HistoryKeeper keeper)
-        implements Departure.Survey {
+public final class HolderSurvey implements Departure.Survey {
     public static final String WITHOUT = Transfer.PREFIX + "without";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final NodeId self;
+    private final PeerLink link;
+    private final ContentSearch search;
+    private final HistoryKeeper keeper;
+
+    public HolderSurvey(NodeId self, PeerLink link, ContentSearch search, HistoryKeeper keeper) {
+        this.self = self;
+        this.link = link;
+        this.search = search;
+        this.keeper = keeper;
+    }
 
     @Override
     public Set<NodeId> answering(List<NodeId> voters) {

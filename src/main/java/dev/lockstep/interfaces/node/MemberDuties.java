@@ -24,12 +24,22 @@ import java.util.function.Supplier;
 /// the node to voter, renew its key, and raise the cluster's format. In a cluster that was set up with
 /// `lockstep up`, the tasks also invite machines that know the shared secret, and turn non-voting members into
 /// voters when the cluster has too few voters.
-record MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
+final class MemberDuties {
+    private final ThisRun run;
+    private final Endpoint endpoint;
+    private final Agreement agreement;
+
     /// The results of the tasks, which the node reports in its status.
     ///
     /// @param promotion tracks whether this node has finished joining the cluster
     /// @param listed watches the machines that `lockstep up --with` has listed
     record Running(Promotion promotion, ListedMachines listed) {}
+
+    MemberDuties(ThisRun run, Endpoint endpoint, Agreement agreement) {
+        this.run = run;
+        this.endpoint = endpoint;
+        this.agreement = agreement;
+    }
 
     /// Starts the tasks.
     Running begin(Replication replication, HolderSurvey holders) throws IOException {

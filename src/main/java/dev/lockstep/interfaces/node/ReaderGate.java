@@ -14,7 +14,17 @@ import java.util.concurrent.CompletableFuture;
 /// Filters the proposals of a node that is not allowed to change files. A witness may propose nothing. A reader
 /// (a read-only member) reverts local changes, and may only propose the history records for these reverted
 /// changes.
-record ReaderGate(JoinTerms terms, NodeId node, Consensus consensus) {
+final class ReaderGate {
+    private final JoinTerms terms;
+    private final NodeId node;
+    private final Consensus consensus;
+
+    ReaderGate(JoinTerms terms, NodeId node, Consensus consensus) {
+        this.terms = terms;
+        this.node = node;
+        this.consensus = consensus;
+    }
+
     /// Forwards a command to [Consensus#propose], or returns a failed future if this node may not propose the
     /// command.
     CompletableFuture<Long> propose(Bytes command) {

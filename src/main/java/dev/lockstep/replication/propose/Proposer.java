@@ -68,7 +68,7 @@ public final class Proposer {
     /// The number of the current session, or the number to try next if no session is open.
     private long incarnation;
     private long lastSequence;
-    /// Whether proposals are being retried.
+    /// Whether proposals are being retried. No new proposal is sent meanwhile.
     private boolean isRetrying;
     private boolean isRetryPlanned;
     private long retryAtNanos;

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -42,30 +43,28 @@ final class Downloads {
     private final Pulls pulls;
     private final Executor workers;
     private final Map<Digest, CompletableFuture<Void>> underWay;
-    private final Map<Digest, Receiving> receiving;
+    /// The progress of the downloads that are large or have already taken more than a second.
+    private final Map<Digest, Receiving> receiving = new ConcurrentHashMap<>();
 
     /// @param underWay the file contents that are being received. This map is shared with the [BatchReceiver], so
     ///     that the same content is never received twice at the same time.
-    /// @param receiving the progress of the downloads that are large or have already taken more than a second
     Downloads(
             Transfer.Reach reach,
             ContentStore store,
             SourceChoice sources,
             Pulls pulls,
             Executor workers,
-            Map<Digest, CompletableFuture<Void>> underWay,
-            Map<Digest, Receiving> receiving) {
+            Map<Digest, CompletableFuture<Void>> underWay) {
         this.reach = reach;
         this.store = store;
         this.sources = sources;
         this.pulls = pulls;
         this.workers = workers;
         this.underWay = underWay;
-        this.receiving = receiving;
     }
 
-    Map<Digest, Receiving> receiving() {
-        return receiving;
+    List<Receiving> receiving() {
+        return List.copyOf(receiving.values());
     }
 
     /// Fetches a file content, and returns a future that completes once the content is stored durably in the

@@ -130,8 +130,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
         SourceChoice sources =
                 new SourceChoice(self, voters, reach.witness(), () -> readers.get(), link, lines, permits);
         this.pulls = new Pulls(link, lines, streams, threads.clock());
-        this.downloads =
-                new Downloads(reach, store, sources, pulls, threads.workers(), underWay, new ConcurrentHashMap<>());
+        this.downloads = new Downloads(reach, store, sources, pulls, threads.workers(), underWay);
         QuorumWrites.Batches batches = streamLink.isPresent()
                 ? batchSender::send
                 : (_, _, _) -> CompletableFuture.completedFuture(BatchSender.Arrival.REFUSED);
@@ -220,7 +219,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
 
     /// Returns the progress of the downloads that are large or slow.
     public List<Receiving> receiving() {
-        return List.copyOf(downloads.receiving().values());
+        return downloads.receiving();
     }
 
     List<NodeId> voters() {

@@ -13,8 +13,10 @@ import java.util.SortedMap;
 ///
 /// A node accepts such a credential only if the leader has confirmed the node's catalog within [#LEASE]. A node
 /// that was down, has just joined or is disconnected therefore never accepts a revoked credential.
-public record ClusterAccess(Node node) {
+public final class ClusterAccess {
     private static final Duration LEASE = Duration.ofSeconds(1);
+
+    private final Node node;
 
     /// The result of checking a secret.
     sealed interface Authentication {
@@ -26,6 +28,10 @@ public record ClusterAccess(Node node) {
         ///
         /// @param isKnown whether this node's catalog has the credential
         record NoQuorum(boolean isKnown) implements Authentication {}
+    }
+
+    public ClusterAccess(Node node) {
+        this.node = node;
     }
 
     Authentication check(Digest secret) throws InterruptedException {

@@ -19,18 +19,35 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Waits for a cluster lock, and then for the files at and below its path.
-///
-/// @param uri the path of the lock, encoded as in API URLs
-/// @param isTakeover whether to take the lock from a holder whose server is silent
-/// @param period if the job has run within this period, the lock is not acquired; zero for an ordinary lock
-/// @param tell receives each new reason for waiting
-public record LockWait(ApiClient client, String uri, boolean isTakeover, Duration period, Consumer<String> tell) {
+public final class LockWait {
     static final Duration ROUND = Duration.ofSeconds(5);
     static final Duration RETRY = Duration.ofMillis(200);
 
     /// How long a new holder waits for its files before it lets other servers go first. A server with a full disk
     /// must not block the others. The time doubles with each attempt, so that a slow server also gets its turn.
     private static final Duration FIRST_TURN = Duration.ofSeconds(15);
+
+    private final ApiClient client;
+    private final String uri;
+    private final boolean isTakeover;
+    private final Duration period;
+    private final Consumer<String> tell;
+
+    /// @param uri the path of the lock, encoded as in API URLs
+    /// @param isTakeover whether to take the lock from a holder whose server is silent
+    /// @param period if the job has run within this period, the lock is not acquired; zero for an ordinary lock
+    /// @param tell receives each new reason for waiting
+    public LockWait(ApiClient client, String uri, boolean isTakeover, Duration period, Consumer<String> tell) {
+        this.client = client;
+        this.uri = uri;
+        this.isTakeover = isTakeover;
+        this.period = period;
+        this.tell = tell;
+    }
+
+    Duration period() {
+        return period;
+    }
 
     /// Thrown if the lock could not be acquired or released in time, or was lost. The message says why.
     public static final class Failed extends IOException {

@@ -19,7 +19,17 @@ import java.util.stream.Stream;
 /// Decides which files are live SQLite databases, and which are their companions. A database becomes live when a
 /// companion appears, or when this node receives an image of it. A database that is only copied stays an ordinary
 /// file.
-public record DatabaseRecognition(ObservedFolder folder) {
+public final class DatabaseRecognition {
+    private final ObservedFolder folder;
+
+    public DatabaseRecognition(ObservedFolder folder) {
+        this.folder = folder;
+    }
+
+    ObservedFolder folder() {
+        return folder;
+    }
+
     DatabaseFiles filesAt(RelativePath path) {
         return new DatabaseFiles(folder.root(), path);
     }
