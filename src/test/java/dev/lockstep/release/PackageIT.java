@@ -73,4 +73,12 @@ final class PackageIT {
                 Files.exists(Scripts.ROOT.resolve("target/docker/.complete")), ".ci/install --release unpacks Docker");
         Scripts.run("push.sh");
     }
+
+    @Test
+    @Order(7)
+    void packageRunsOnAnOlderProcessor() throws Exception {
+        Scripts.assumeRoot();
+        Scripts.assumeInstalled("qemu-x86_64", "curl");
+        Scripts.run("older_processor.sh", CHECKOUT);
+    }
 }
