@@ -145,6 +145,11 @@
       <artifactId>tomlj</artifactId>
       <version>2.2.0</version>
     </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+      <version>2.22.0</version>
+    </dependency>
     <!-- Lockstep uses only JGit's matcher for ignore rules, which needs none of JGit's dependencies. -->
     <dependency>
       <groupId>org.eclipse.jgit</groupId>

@@ -1,6 +1,7 @@
 package dev.lockstep.history.edit;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.SavedText;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
@@ -61,16 +62,13 @@ record TextLines(List<String> lines, Style style) {
 
     static TextLines of(Bytes file) throws MergedText.Impossible {
         MergedText.requireFewLines(file);
-        Encoding encoding = encoding(file);
-        Bytes narrow = encoding.wide()
-                .map(wide -> Bytes.utf8(new String(file.unsafeArray(), wide)))
-                .orElse(file);
-        String text = new String(narrow.unsafeArray(), StandardCharsets.ISO_8859_1);
-        if (text.contains("\0") || !encoded(text, encoding).equals(file)) {
+        SavedText.Decoded decoded = SavedText.Decoded.of(file, StandardCharsets.UTF_8);
+        Encoding encoding = encoding(decoded);
+        boolean isMarked = decoded.isMarked();
+        String body = new String(decoded.utf8().unsafeArray(), StandardCharsets.ISO_8859_1);
+        if (body.contains("\0") || !encoded(body, encoding, isMarked).equals(file)) {
             throw new MergedText.Impossible("it is not a text file");
         }
-        boolean isMarked = text.startsWith(MARK);
-        String body = isMarked ? text.substring(MARK.length()) : text;
         // With mixed line endings, each carriage return remains a part of its line.
         String ending = body.contains("\r\n") && !LONE_LINE_FEED.matcher(body).find() ? "\r\n" : "\n";
         List<String> lines = List.of(body.split(ending, -1));
@@ -79,16 +77,15 @@ record TextLines(List<String> lines, Style style) {
                 isEnded ? lines.subList(0, lines.size() - 1) : lines, new Style(encoding, isMarked, ending, isEnded));
     }
 
-    private static Encoding encoding(Bytes file) {
-        int mark = file.size() < 2 ? 0 : Short.toUnsignedInt(file.buffer().getShort());
-        if (mark == 0xfffe || mark == 0xfeff) {
-            return mark == 0xfffe ? Encoding.UTF_16LE : Encoding.UTF_16BE;
+    private static Encoding encoding(SavedText.Decoded decoded) {
+        if (!decoded.charset().equals(StandardCharsets.UTF_8)) {
+            return decoded.charset().equals(StandardCharsets.UTF_16LE) ? Encoding.UTF_16LE : Encoding.UTF_16BE;
         }
-        String text = file.toUtf8();
-        if (!Bytes.utf8(text).equals(file)) {
+        String text = decoded.utf8().toUtf8();
+        if (!Bytes.utf8(text).equals(decoded.utf8())) {
             return Encoding.LEGACY;
         }
-        return text.length() == file.size() ? Encoding.ASCII : Encoding.UTF_8;
+        return !decoded.isMarked() && text.length() == decoded.utf8().size() ? Encoding.ASCII : Encoding.UTF_8;
     }
 
     boolean isMixed() {
@@ -111,12 +108,11 @@ record TextLines(List<String> lines, Style style) {
 
     Bytes bytes() {
         String last = style.isEnded() && !lines.isEmpty() ? style.lineEnding() : "";
-        return encoded(
-                (style.isMarked() ? MARK : "") + String.join(style.lineEnding(), lines) + last, style.encoding());
+        return encoded(String.join(style.lineEnding(), lines) + last, style.encoding(), style.isMarked());
     }
 
-    private static Bytes encoded(String text, Encoding encoding) {
-        Bytes narrow = Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
+    private static Bytes encoded(String body, Encoding encoding, boolean isMarked) {
+        Bytes narrow = Bytes.wrap((isMarked ? MARK + body : body).getBytes(StandardCharsets.ISO_8859_1));
         return encoding.wide()
                 .map(wide -> Bytes.wrap(narrow.toUtf8().getBytes(wide)))
                 .orElse(narrow);

@@ -24,8 +24,7 @@ final class SecretFile {
     ///
     /// @param number the line number, beginning at 1
     /// @param text the normalized text of the line
-    /// @param literal the line as version 1.0.0 reads it: always decoded as UTF-8, and with no-break spaces
-    ///     preserved
+    /// @param literal the line as version 1.0.0 reads it: with no-break spaces and zero-width characters preserved
     record Line(int number, String text, String literal) {
         Stream<String> forms() {
             return Stream.of(text, literal).distinct();
@@ -36,11 +35,10 @@ final class SecretFile {
     private boolean hasComments;
 
     SecretFile(Bytes saved) {
-        List<String> texts = SavedText.of(saved).lines();
-        List<String> literals =
-                SavedText.utf8(saved).toUtf8().lines().map(String::strip).toList();
-        for (int i = 0; i < texts.size(); i++) {
-            Line line = new Line(i + 1, texts.get(i), literals.get(i));
+        List<String> lines = SavedText.of(saved).text().lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            String literal = lines.get(i);
+            Line line = new Line(i + 1, SavedText.withOrdinarySpaces(literal).strip(), literal.strip());
             if (line.forms().noneMatch(SecretFile::isComment)) {
                 secrets.add(line);
             } else {

@@ -2,13 +2,14 @@ package dev.lockstep.cluster.members.setup;
 
 import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Address;
+import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.SavedText;
 import dev.lockstep.cluster.members.OwnAddress;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ public record Seeds(List<Address> listed) {
             if (bytes.length > FILE_BYTES_MAX) {
                 throw new InvalidConfiguration("--with: " + value + " is too large for a list of machines");
             }
-            return parse(new String(bytes, StandardCharsets.UTF_8).replaceAll("^\\uFEFF|#.*", ""));
+            return parse(SavedText.of(Bytes.wrap(bytes)).text().replaceAll("#.*", ""));
         } catch (IOException unreadable) {
             throw new InvalidConfiguration(
                     "--with: the file " + value + " cannot be read: check its path and its permissions");

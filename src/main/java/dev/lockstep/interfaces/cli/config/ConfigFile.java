@@ -1,7 +1,6 @@
 package dev.lockstep.interfaces.cli.config;
 
 import dev.lockstep.base.model.Bytes;
-import dev.lockstep.base.model.SavedText;
 import dev.lockstep.disk.state.DurableFiles;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import java.io.IOException;
@@ -54,15 +53,14 @@ public record ConfigFile(Path path, Map<String, String> values) {
     }
 
     public static ConfigFile read(Path path) throws InvalidConfiguration {
-        SavedText saved;
+        String text;
         try {
-            saved = TomlFile.read(path);
+            text = TomlFile.read(path);
         } catch (IOException unreadable) {
             throw new InvalidConfiguration("cannot read the configuration file " + path
                     + (Files.exists(path) ? " as user " + System.getProperty("user.name") : "")
                     + ": specify the file with --config, or create it with `lockstep init` or `lockstep join`");
         }
-        String text = saved.text();
         TomlParseResult parsed = Toml.parse(text);
         if (parsed.hasErrors()) {
             TomlParseError error = parsed.errors().getFirst();
@@ -83,7 +81,7 @@ public record ConfigFile(Path path, Map<String, String> values) {
             }
             values.put(key, String.valueOf(parsed.get(List.of(key))));
         }
-        TomlFile.requireCertain(path, saved, values.values());
+        TomlFile.requireDecoded(path, values.values());
         return new ConfigFile(path, values);
     }
 
@@ -130,7 +128,7 @@ public record ConfigFile(Path path, Map<String, String> values) {
     ///
     /// @return whether the file has changed
     public boolean write() throws IOException {
-        String before = Files.exists(path) ? TomlFile.read(path).text() : null;
+        String before = Files.exists(path) ? TomlFile.read(path) : null;
         String text = before == null ? SettingsTexts.configurationFile() : before;
         TomlParseResult kept = Toml.parse(text);
         for (Map.Entry<String, String> value : values.entrySet()) {

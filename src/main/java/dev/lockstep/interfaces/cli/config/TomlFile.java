@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,25 +21,21 @@ public final class TomlFile {
     private TomlFile() {}
 
     /// Reads the file, and replaces no-break spaces outside of strings and comments with ordinary spaces.
-    public static SavedText read(Path path) throws IOException {
+    public static String read(Path path) throws IOException {
         SavedText saved = SavedText.of(Bytes.wrap(Files.readAllBytes(path)));
-        String text = TOKEN.matcher(saved.text())
+        return TOKEN.matcher(saved.text())
                 .replaceAll(token -> Matcher.quoteReplacement(
                         token.group("kept") == null ? SavedText.withOrdinarySpaces(token.group()) : token.group()));
-        return new SavedText(text, saved.isUtf8());
     }
 
-    /// Rejects non-ASCII values in a file that is not UTF-8. The encoding of such a file has to be guessed, and a
-    /// wrong guess could create a folder with a garbled name. The file is accepted if one of the non-ASCII values
-    /// is an existing path, because that shows that the guess was right.
-    public static void requireCertain(Path path, SavedText saved, Collection<String> values)
-            throws InvalidConfiguration {
-        List<String> doubtful = values.stream()
-                .filter(value -> !saved.isUtf8() && value.chars().anyMatch(letter -> letter >= 0x80))
-                .toList();
-        if (!doubtful.isEmpty() && doubtful.stream().noneMatch(value -> Files.exists(Path.of(value)))) {
-            throw new InvalidConfiguration(path + ": cannot determine the character encoding of \""
-                    + doubtful.getFirst() + "\"; save the file as UTF-8");
+    /// Rejects values with bytes that are not valid UTF-8, because such a value could create a folder with a garbled
+    /// name. Comments may contain such bytes.
+    public static void requireDecoded(Path path, Collection<String> values) throws InvalidConfiguration {
+        for (String value : values) {
+            if (value.indexOf(SavedText.REPLACEMENT) >= 0) {
+                throw new InvalidConfiguration(path + ": cannot determine the character encoding of \"" + value
+                        + "\"; save the file as UTF-8");
+            }
         }
     }
 }

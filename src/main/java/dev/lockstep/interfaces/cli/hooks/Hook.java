@@ -79,8 +79,7 @@ public record Hook(
     static List<Hook> read(Path file, Map<Path, String> mounted, Consumer<String> warn) throws InvalidConfiguration {
         try {
             requireOwn(file);
-            SavedText saved = TomlFile.read(file);
-            TomlParseResult parsed = Toml.parse(saved.text());
+            TomlParseResult parsed = Toml.parse(TomlFile.read(file));
             if (parsed.hasErrors()) {
                 throw new InvalidConfiguration(
                         file + ": " + parsed.errors().getFirst().toString());
@@ -93,7 +92,7 @@ public record Hook(
                 }
                 String where = file + ", [" + name + "]: ";
                 Hook hook = hook(where, name, table, mounted, line -> warn.accept(where + line));
-                TomlFile.requireCertain(file, saved, hook.texts());
+                TomlFile.requireDecoded(file, hook.texts());
                 hooks.add(hook);
             }
             return hooks;

@@ -134,12 +134,10 @@ final class SecretTest {
     }
 
     @Test
-    void secretFileMayUseWindowsEncodingOrNonBreakingSpaces() throws IOException {
+    void secretFileMayUseNonBreakingSpaces() throws IOException {
         String phrase = "zw\u00f6lf Boxk\u00e4mpfer jagen Viktor quer";
         Bytes proven = secret(phrase).prove(MESSAGE, ONE, TWO);
-        Path western = Files.write(home.resolve("western"), phrase.getBytes(Charset.forName("windows-1252")));
 
-        assertThat(new Secret(western).check(proven, ONE, TWO)).isEqualTo(MESSAGE);
         assertThat(secret(phrase.replace(' ', '\u00a0') + "\u00a0").check(proven, ONE, TWO))
                 .isEqualTo(MESSAGE);
     }

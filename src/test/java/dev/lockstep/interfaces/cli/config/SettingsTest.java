@@ -72,8 +72,7 @@ class SettingsTest {
     // --- encodings and line endings ---
 
     @ParameterizedTest
-    @CsvSource({"UTF-8, ''", "UTF-8, \ufeff", "UTF-16LE, \ufeff", "UTF-16BE, \ufeff", "UTF-16LE, ''", "windows-1252, ''"
-    })
+    @CsvSource({"UTF-8, ''", "UTF-8, \ufeff", "UTF-16LE, \ufeff", "UTF-16BE, \ufeff", "UTF-16LE, ''"})
     void configFileMayUseAnyCommonEncodingAndLineEnding(String charset, String mark) throws Exception {
         for (String lineEnd : new String[] {"\n", "\r\n", "\r"}) {
             Files.write(file, (mark + right()).replace("\n", lineEnd).getBytes(Charset.forName(charset)));
@@ -89,11 +88,11 @@ class SettingsTest {
     /// If the file is not UTF-8, the intended path is uncertain, because the same bytes mean different letters in
     /// different code pages.
     @Test
-    void latin1ConfigFileIsRejectedIfItNamesANonexistentFolder() throws Exception {
+    void latin1ConfigFileIsRejectedIfAValueIsNotAscii() throws Exception {
         Files.write(file, right().replace("B\u00fcro", "M\u00fcll").getBytes(StandardCharsets.ISO_8859_1));
         assertThatThrownBy(() -> config("--config", file.toString()))
                 .isInstanceOf(InvalidConfiguration.class)
-                .hasMessageContainingAll(file.toString(), "M\u00fcll", "save the file as UTF-8");
+                .hasMessageContainingAll(file.toString(), "M\ufffdll", "save the file as UTF-8");
     }
 
     // --- accepted values ---
