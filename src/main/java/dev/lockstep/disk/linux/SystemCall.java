@@ -29,6 +29,7 @@ public enum SystemCall {
     INOTIFY_INIT1(294, 26),
     INOTIFY_RM_WATCH(255, 28),
     IOCTL(16, 29),
+    KILL(62, 129),
     LGETXATTR(192, 9),
     LINKAT(265, 37),
     LLISTXATTR(195, 12),

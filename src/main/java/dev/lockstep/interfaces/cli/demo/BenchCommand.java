@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.cli.demo;
 
 import dev.lockstep.base.model.Build;
+import dev.lockstep.disk.folder.NativeFolderRoot;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import java.io.IOException;
@@ -217,7 +218,9 @@ public final class BenchCommand implements Callable<Integer> {
         for (int node = 2; node <= cluster.size(); node++) {
             copy(sources, names, Files.createTempDirectory(alone, "copy"));
         }
-        new ProcessBuilder("sync", "-f", alone.toString()).inheritIO().start().waitFor();
+        try (NativeFolderRoot copied = NativeFolderRoot.open(alone)) {
+            copied.syncfs();
+        }
         String withoutNodes = seconds(start);
         start = System.nanoTime();
         copy(sources, names, cluster.folder(1));

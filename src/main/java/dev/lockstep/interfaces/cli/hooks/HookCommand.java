@@ -1,5 +1,7 @@
 package dev.lockstep.interfaces.cli.hooks;
 
+import dev.lockstep.disk.linux.NativeCalls;
+import dev.lockstep.disk.linux.SystemCall;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -21,6 +23,8 @@ public final class HookCommand {
     private static final int LINE_LENGTH_MAX = 200;
     private static final int LINES_MAX = 5;
     private static final long STOP_SECONDS = 8;
+    private static final int SIGKILL = 9;
+    private static final int SIGTERM = 15;
 
     /// The last lines of the command's output, which are shown if the command fails. Several lines are kept,
     /// because some programs print the reason first and others print it last.
@@ -89,7 +93,7 @@ public final class HookCommand {
             isEnded = process.waitFor(hook.timeout().toMillis(), TimeUnit.MILLISECONDS);
         } finally {
             if (!isEnded) {
-                signal("KILL", process);
+                signal(SIGKILL, process);
             }
             release(stop);
         }
@@ -106,10 +110,10 @@ public final class HookCommand {
                         "failed: " + (lastLines.isEmpty() ? "exit status " + status : String.join("\n", lastLines)));
     }
 
-    private static void signal(String name, Process process) throws IOException, InterruptedException {
-        new ProcessBuilder("kill", "-" + name, "--", "-" + process.pid())
-                .start()
-                .waitFor();
+    /// Sends a signal to the process group that the process leads.
+    private static void signal(int number, Process process) {
+        // kill(2) fails only if no process is left that this user may signal, so there is nothing to do about it.
+        long _ = NativeCalls.call(SystemCall.KILL, -process.pid(), number);
     }
 
     /// Stops the running hook command when the hook service shuts down. systemd signals only the service's main
@@ -117,11 +121,11 @@ public final class HookCommand {
     /// itself.
     private static void stop(Process process) {
         try {
-            signal("TERM", process);
+            signal(SIGTERM, process);
             if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-                signal("KILL", process);
+                signal(SIGKILL, process);
             }
-        } catch (IOException | InterruptedException left) {
+        } catch (InterruptedException left) {
             // Ignore the failure. The hook service is exiting, and has no other way to stop the command.
         }
     }

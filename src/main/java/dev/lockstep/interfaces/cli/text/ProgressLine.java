@@ -29,7 +29,7 @@ public final class ProgressLine implements AutoCloseable {
     private void run() {
         try {
             Thread.sleep(AFTER);
-            int columns = Screen.columns();
+            int columns = Screen.ERR.columns();
             while (true) {
                 String now = text.get();
                 String line = Duration.ofNanos(System.nanoTime() - begunNanos).toSeconds() + " s: " + now;

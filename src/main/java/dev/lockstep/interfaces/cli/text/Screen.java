@@ -1,7 +1,11 @@
 package dev.lockstep.interfaces.cli.text;
 
+import dev.lockstep.disk.linux.NativeCalls;
+import dev.lockstep.disk.linux.SystemCall;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -13,6 +17,11 @@ public enum Screen {
     ERR(2);
 
     private static final int USUAL_COLUMNS = 80;
+    /// The request of ioctl_tty(2) that fills a `struct winsize`, which consists of four 16-bit numbers.
+    private static final long TIOCGWINSZ = 0x5413;
+
+    private static final int WINSIZE_FIELDS = 4;
+    private static final int WINSIZE_COLUMNS = 1;
 
     private final int descriptor;
 
@@ -80,16 +89,13 @@ public enum Screen {
                 : text;
     }
 
-    /// Returns the width of the terminal. The method runs `stty`, because Java has no API for the terminal size.
-    static int columns() {
-        try {
-            Process stty = new ProcessBuilder("stty", "-F", "/dev/tty", "size").start();
-            String[] size = new String(stty.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                    .strip()
-                    .split(" ");
-            return size.length == 2 && size[1].matches("[1-9]\\d{1,3}") ? Integer.parseInt(size[1]) : USUAL_COLUMNS;
-        } catch (IOException unknown) {
-            return USUAL_COLUMNS;
+    /// Returns the width of the terminal, or 80 if the stream is not a terminal or its size is not set.
+    int columns() {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment size = arena.allocate(ValueLayout.JAVA_CHAR, WINSIZE_FIELDS);
+            long result = NativeCalls.call(SystemCall.IOCTL, descriptor, TIOCGWINSZ, size.address());
+            int columns = size.getAtIndex(ValueLayout.JAVA_CHAR, WINSIZE_COLUMNS);
+            return result == 0 && columns > 0 ? columns : USUAL_COLUMNS;
         }
     }
 }
