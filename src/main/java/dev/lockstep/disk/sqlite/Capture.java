@@ -45,7 +45,7 @@ public final class Capture {
         try (FileHandle main = files.root().openRead(files.path());
                 FileHandle index = files.open(files.beside(CompanionFile.WAL_INDEX))) {
             boolean isLocked = mayLock.getAsBoolean()
-                    && main.tryLock(PageFile.PENDING_BYTE + 2, PageFile.LOCK_BYTES - 2, false)
+                    && main.tryLock(PageFile.SHARED_FIRST_BYTE, PageFile.SHARED_BYTES, false)
                     && (index == null || index.tryLock(FIRST_READER_BYTE, 1, false));
             before = files.stamps();
             boolean isStill = (isLocked && index == null) || isSettled.test(before.main());

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The files that make up the SQLite database at a path. Thread-safe.
 public record DatabaseFiles(FolderRoot root, RelativePath path) {
+    /// SQLite resets the log's index by truncating it to this size.
+    private static final int RESET_INDEX_BYTES = 3;
+
     /// The stat data that determine the image.
     ///
     /// @param logs the stat data of the journal and of the write-ahead log, unless they are missing or empty
@@ -97,9 +100,8 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
             if (file == null || hasFormat(companion, header)) {
                 return file != null;
             }
-            // SQLite resets the index by truncating it to three bytes.
             boolean isBlank = header.getLong(0) == 0
-                    || (companion == CompanionFile.WAL_INDEX && file.stamp().sizeBytes() == 3);
+                    || (companion == CompanionFile.WAL_INDEX && file.stamp().sizeBytes() == RESET_INDEX_BYTES);
             Stamp stamp = isBlank ? stat(path) : null;
             try (FileHandle main = stamp != null && stamp.sizeBytes() > 0 ? open(path) : null) {
                 return stamp != null && (stamp.sizeBytes() == 0 || PageFile.sizeIn(PageFile.header(main)) > 0);

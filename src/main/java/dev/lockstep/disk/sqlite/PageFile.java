@@ -14,8 +14,16 @@ final class PageFile {
     static final long PENDING_BYTE = 1L << 30;
     /// The pending byte, the reserved byte and the shared range.
     static final int LOCK_BYTES = 512;
+    /// The range that readers lock. It follows the pending byte and the reserved byte.
+    static final long SHARED_FIRST_BYTE = PENDING_BYTE + 2;
+
+    static final int SHARED_BYTES = LOCK_BYTES - 2;
 
     private static final ByteBuffer MAGIC = Bytes.utf8("SQLite format 3\0").buffer();
+    /// The offset of the page size in the database header. The 16-bit value 1 stands for [#BYTES_MAX].
+    private static final int PAGE_SIZE_AT = 16;
+    /// Covers the fields that are read from the header of a database, a journal or a write-ahead log.
+    private static final int HEADER_BYTES = 32;
 
     private PageFile() {}
 
@@ -25,13 +33,13 @@ final class PageFile {
 
     /// Returns the page size from the database header (section 1.3), or 0 if the bytes are not such a header.
     static int sizeIn(ByteBuffer header) {
-        int size = header.getChar(16) == 1 ? BYTES_MAX : header.getChar(16);
-        return header.slice(0, 16).equals(MAGIC) && isSize(size) ? size : 0;
+        int size = header.getChar(PAGE_SIZE_AT) == 1 ? BYTES_MAX : header.getChar(PAGE_SIZE_AT);
+        return header.slice(0, MAGIC.capacity()).equals(MAGIC) && isSize(size) ? size : 0;
     }
 
     /// Returns the first 32 bytes of a file, padded with zeros.
     static ByteBuffer header(@Nullable FileHandle file) throws IOException {
-        ByteBuffer header = ByteBuffer.allocate(32);
+        ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
         boolean _ = file != null && read(file, header, 0);
         return header;
     }

@@ -10,17 +10,33 @@ final class RollbackJournal {
     private static final int SECTOR_BYTES = 512;
     private static final int SECTOR_BYTES_MIN = 32;
 
+    // The offsets of the fields in a journal header.
+    private static final int MAGIC_AT = 0;
+    private static final int RECORD_COUNT_AT = 8;
+    private static final int NONCE_AT = 12;
+    private static final int DATABASE_PAGES_AT = 16;
+    private static final int SECTOR_SIZE_AT = 20;
+    private static final int PAGE_SIZE_AT = 24;
+
+    // The offsets in a record. The checksum follows the page.
+    private static final int RECORD_PAGE_NUMBER_AT = 0;
+    private static final int RECORD_PAGE_AT = 4;
+    /// The size of a record without its page.
+    private static final int RECORD_OVERHEAD_BYTES = 8;
+    /// The checksum of a page adds up one byte at every such distance from its end.
+    private static final int CHECKSUM_STRIDE_BYTES = 200;
+
     private RollbackJournal() {}
 
     static boolean hasMagic(ByteBuffer header) {
-        return header.getLong(0) == MAGIC;
+        return header.getLong(MAGIC_AT) == MAGIC;
     }
 
     /// Writes the journal's pages into the database, up to the first invalid record.
     static void replay(FileHandle journal, FileHandle database) throws IOException {
         ByteBuffer header = PageFile.header(journal);
-        int sectorBytes = header.getInt(20);
-        int pageBytes = header.getInt(24);
+        int sectorBytes = header.getInt(SECTOR_SIZE_AT);
+        int pageBytes = header.getInt(PAGE_SIZE_AT);
         long sizeBytes = journal.stamp().sizeBytes();
         boolean isSector = sectorBytes >= SECTOR_BYTES_MIN
                 && sectorBytes <= PageFile.BYTES_MAX
@@ -34,15 +50,15 @@ final class RollbackJournal {
             throw new IOException(
                     "a transaction over several databases is unfinished; open the database with SQLite to finish it");
         }
-        long pages = Integer.toUnsignedLong(header.getInt(16));
+        long pages = Integer.toUnsignedLong(header.getInt(DATABASE_PAGES_AT));
         PageFile.resize(database, pages * pageBytes, journal);
-        ByteBuffer record = ByteBuffer.allocate(pageBytes + 2 * Integer.BYTES);
+        ByteBuffer record = ByteBuffer.allocate(pageBytes + RECORD_OVERHEAD_BYTES);
         long at = 0;
         while (PageFile.read(journal, header, at) && hasMagic(header)) {
             at += sectorBytes;
             // The highest count stands for all records up to the end of the file.
-            for (long left = Integer.toUnsignedLong(header.getInt(8)); left > 0; left--) {
-                if (!PageFile.read(journal, record, at) || !replay(record, header.getInt(12), pages, database)) {
+            for (long left = Integer.toUnsignedLong(header.getInt(RECORD_COUNT_AT)); left > 0; left--) {
+                if (!PageFile.read(journal, record, at) || !replay(record, header.getInt(NONCE_AT), pages, database)) {
                     return;
                 }
                 at += record.capacity();
@@ -52,13 +68,13 @@ final class RollbackJournal {
     }
 
     private static boolean replay(ByteBuffer record, int nonce, long pages, FileHandle database) throws IOException {
-        ByteBuffer page = record.slice(Integer.BYTES, record.capacity() - 2 * Integer.BYTES);
-        long offset = (Integer.toUnsignedLong(record.getInt(0)) - 1) * page.capacity();
+        ByteBuffer page = record.slice(RECORD_PAGE_AT, record.capacity() - RECORD_OVERHEAD_BYTES);
+        long offset = (Integer.toUnsignedLong(record.getInt(RECORD_PAGE_NUMBER_AT)) - 1) * page.capacity();
         if (offset < 0 || offset == PageFile.PENDING_BYTE) {
             return false;
         }
         if (offset < pages * page.capacity()) {
-            if (record.getInt(Integer.BYTES + page.capacity()) != nonce + checksum(page)) {
+            if (record.getInt(RECORD_PAGE_AT + page.capacity()) != nonce + checksum(page)) {
                 return false;
             }
             database.write(page, offset);
@@ -70,33 +86,33 @@ final class RollbackJournal {
     /// SQLite ignores an incomplete journal.
     static void write(FileHandle journal, FileHandle database, FileHandle image) throws IOException {
         int pageBytes = PageFile.sizeIn(PageFile.header(image));
-        ByteBuffer record = ByteBuffer.allocate(pageBytes + 2 * Integer.BYTES);
-        ByteBuffer page = record.slice(Integer.BYTES, pageBytes);
+        ByteBuffer record = ByteBuffer.allocate(pageBytes + RECORD_OVERHEAD_BYTES);
+        ByteBuffer page = record.slice(RECORD_PAGE_AT, pageBytes);
         ByteBuffer old = ByteBuffer.allocate(pageBytes);
         int records = 0;
         int pages = 0;
         for (long at = 0; PageFile.read(image, page, at); at += pageBytes) {
             pages++;
             if (at != PageFile.PENDING_BYTE && !(PageFile.read(database, old, at) && old.equals(page))) {
-                record.clear().putInt(0, pages).putInt(Integer.BYTES + pageBytes, checksum(page));
+                record.clear().putInt(RECORD_PAGE_NUMBER_AT, pages).putInt(RECORD_PAGE_AT + pageBytes, checksum(page));
                 journal.write(record, SECTOR_BYTES + (long) records++ * record.capacity());
             }
         }
         journal.fsync();
-        ByteBuffer header = ByteBuffer.allocate(SECTOR_BYTES).putLong(MAGIC).putInt(records);
-        journal.write(
-                header.putInt(0)
-                        .putInt(pages)
-                        .putInt(SECTOR_BYTES)
-                        .putInt(pageBytes)
-                        .clear(),
-                0);
+        ByteBuffer header = ByteBuffer.allocate(SECTOR_BYTES)
+                .putLong(MAGIC_AT, MAGIC)
+                .putInt(RECORD_COUNT_AT, records)
+                .putInt(NONCE_AT, 0)
+                .putInt(DATABASE_PAGES_AT, pages)
+                .putInt(SECTOR_SIZE_AT, SECTOR_BYTES)
+                .putInt(PAGE_SIZE_AT, pageBytes);
+        journal.write(header, 0);
         journal.datasync();
     }
 
     private static int checksum(ByteBuffer page) {
         int sum = 0;
-        for (int at = page.capacity() - 200; at > 0; at -= 200) {
+        for (int at = page.capacity() - CHECKSUM_STRIDE_BYTES; at > 0; at -= CHECKSUM_STRIDE_BYTES) {
             sum += Byte.toUnsignedInt(page.get(at));
         }
         return sum;

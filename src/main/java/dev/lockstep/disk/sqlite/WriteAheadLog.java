@@ -14,17 +14,31 @@ final class WriteAheadLog {
     private static final int HEADER_BYTES = 32;
     private static final int FRAME_HEADER_BYTES = 24;
 
+    // The offsets of the fields in the log's header. The checksum covers the fields before it.
+    private static final int MAGIC_AT = 0;
+    private static final int VERSION_AT = 4;
+    private static final int PAGE_SIZE_AT = 8;
+    private static final int SALTS_AT = 16;
+    private static final int CHECKSUM_AT = 24;
+
+    // The offsets of the fields in a frame's header. The checksum covers the fields before the salts, and the page.
+    private static final int FRAME_PAGE_NUMBER_AT = 0;
+    /// A commit frame has the size of the database in pages here, and every other frame has 0.
+    private static final int FRAME_DATABASE_PAGES_AT = 4;
+    private static final int FRAME_SALTS_AT = 8;
+    private static final int FRAME_CHECKSUM_AT = 16;
+
     private WriteAheadLog() {}
 
     static boolean hasMagic(ByteBuffer header) {
-        return (header.getInt(0) & ~1) == MAGIC;
+        return (header.getInt(MAGIC_AT) & ~1) == MAGIC;
     }
 
     /// Returns whether SQLite would read the frames behind this header.
     static boolean isValid(ByteBuffer header) {
         return hasMagic(header)
-                && PageFile.isSize(header.getInt(8))
-                && checksum(0, header.slice(0, 24), header) == header.getLong(24);
+                && PageFile.isSize(header.getInt(PAGE_SIZE_AT))
+                && checksum(0, header.slice(0, CHECKSUM_AT), header) == header.getLong(CHECKSUM_AT);
     }
 
     /// Writes the committed transactions into the database, as a checkpoint does.
@@ -33,19 +47,19 @@ final class WriteAheadLog {
         if (!isValid(header)) {
             return;
         }
-        if (header.getInt(4) != VERSION) {
+        if (header.getInt(VERSION_AT) != VERSION) {
             throw new IOException(log.path().name() + " has an unknown format; list the database in .lockstepplain");
         }
-        int pageBytes = header.getInt(8);
+        int pageBytes = header.getInt(PAGE_SIZE_AT);
         ByteBuffer frame = ByteBuffer.allocate(FRAME_HEADER_BYTES + pageBytes);
         long last = lastCommit(log, header, frame);
         if (last == 0 || !PageFile.read(log, frame, last)) {
             return;
         }
-        long pages = Integer.toUnsignedLong(frame.getInt(4));
+        long pages = Integer.toUnsignedLong(frame.getInt(FRAME_DATABASE_PAGES_AT));
         PageFile.resize(database, pages * pageBytes, log);
         for (long at = HEADER_BYTES; at <= last && PageFile.read(log, frame, at); at += frame.capacity()) {
-            long page = Integer.toUnsignedLong(frame.getInt(0));
+            long page = Integer.toUnsignedLong(frame.getInt(FRAME_PAGE_NUMBER_AT));
             if (page > 0 && page <= pages) {
                 database.write(frame.slice(FRAME_HEADER_BYTES, pageBytes), (page - 1) * pageBytes);
             }
@@ -55,22 +69,24 @@ final class WriteAheadLog {
     /// Returns the offset of the last valid commit frame, or 0 if there is none.
     private static long lastCommit(FileHandle log, ByteBuffer header, ByteBuffer frame) throws IOException {
         long last = 0;
-        long sum = header.getLong(24);
+        long sum = header.getLong(CHECKSUM_AT);
         long end = log.stamp().sizeBytes();
         for (long at = HEADER_BYTES; at < end && PageFile.read(log, frame, at); at += frame.capacity()) {
-            sum = checksum(sum, frame.slice(0, 8), header);
-            sum = checksum(sum, frame.slice(FRAME_HEADER_BYTES, header.getInt(8)), header);
-            if (frame.getInt(0) == 0 || frame.getLong(8) != header.getLong(16) || frame.getLong(16) != sum) {
+            sum = checksum(sum, frame.slice(0, FRAME_SALTS_AT), header);
+            sum = checksum(sum, frame.slice(FRAME_HEADER_BYTES, header.getInt(PAGE_SIZE_AT)), header);
+            if (frame.getInt(FRAME_PAGE_NUMBER_AT) == 0
+                    || frame.getLong(FRAME_SALTS_AT) != header.getLong(SALTS_AT)
+                    || frame.getLong(FRAME_CHECKSUM_AT) != sum) {
                 break;
             }
-            last = frame.getInt(4) == 0 ? last : at;
+            last = frame.getInt(FRAME_DATABASE_PAGES_AT) == 0 ? last : at;
         }
         return last;
     }
 
     /// Continues the checksum of section 4.2, in the byte order that the header names.
     private static long checksum(long before, ByteBuffer bytes, ByteBuffer header) {
-        bytes.order(header.getInt(0) == MAGIC ? ByteOrder.LITTLE_ENDIAN : ByteOrder.BIG_ENDIAN);
+        bytes.order(header.getInt(MAGIC_AT) == MAGIC ? ByteOrder.LITTLE_ENDIAN : ByteOrder.BIG_ENDIAN);
         int first = (int) (before >>> 32);
         int second = (int) before;
         while (bytes.hasRemaining()) {
