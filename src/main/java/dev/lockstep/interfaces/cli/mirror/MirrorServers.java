@@ -18,6 +18,9 @@ import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a mirror's requests to one of its servers, and chooses the next server after a failure. Not thread-safe.
+///
+/// The requests use the JDK's [HttpURLConnection]. Its newer `HttpClient` ignores SOCKS proxies, and has no timeout
+/// for a response body that stalls.
 final class MirrorServers {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
