@@ -243,7 +243,7 @@ public final class ContentStore {
                     new Location(state, part, false),
                     target,
                     expected,
-                    new Receiver.Remains(partialDownloads, refused, files.fingerprints()),
+                    new Receiver.Remains(partialDownloads, refused),
                     finished,
                     reservation);
         } catch (IOException failure) {
@@ -327,7 +327,7 @@ public final class ContentStore {
             Receiver receiver = receive(content, source::dataBytes);
             boolean isCopied = false;
             try {
-                receiver.copy(source, files.fingerprints().again(content));
+                receiver.copy(source);
                 isCopied = true;
                 return receiver;
             } finally {
@@ -375,7 +375,7 @@ public final class ContentStore {
         }
         try (OpenContent open = new OpenFile(root.openRead(source), content.sizeBytes(), null);
                 Receiver receiver = receive(content, files::historyPath, reservations.unchecked())) {
-            receiver.copy(open, files.fingerprints().again(content));
+            receiver.copy(open);
             receiver.finish();
         }
     }
@@ -509,7 +509,6 @@ public final class ContentStore {
             }
             source.copyTo(target);
         }
-        return FileDigests.of(target, content.sizeBytes(), files.fingerprints().again(content))
-                .equals(content.digest());
+        return FileDigests.of(target, content.sizeBytes()).equals(content.digest());
     }
 }

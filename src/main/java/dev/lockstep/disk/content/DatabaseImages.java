@@ -84,9 +84,7 @@ public final class DatabaseImages {
     public void keep(Content.File content, FileHandle file) throws IOException {
         if (!store.has(content.digest())) {
             try (Receiver receiver = store.receiveHistory(content, content::sizeBytes)) {
-                receiver.copy(
-                        new OpenFile(file, content.sizeBytes(), null),
-                        store.files().fingerprints().again(content));
+                receiver.copy(new OpenFile(file, content.sizeBytes(), null));
                 receiver.finish();
             }
         }

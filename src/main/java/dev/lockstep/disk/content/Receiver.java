@@ -7,7 +7,6 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.disk.content.read.Fingerprints;
 import dev.lockstep.disk.content.read.OpenContent;
 import dev.lockstep.disk.content.read.OpenFile;
 import dev.lockstep.disk.content.space.InsufficientSpace;
@@ -21,6 +20,7 @@ import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -43,7 +43,7 @@ public final class Receiver implements AutoCloseable {
     private final Remains remains;
     private final Finished finished;
     private final Reservations.Reservation reservation;
-    private Fingerprints.Hashing hashing;
+    private final MessageDigest digester = Digest.digester();
     private @Nullable Digest verified;
     private long received;
     private long copiedBytes;
@@ -66,7 +66,7 @@ public final class Receiver implements AutoCloseable {
         void as(Digest digest) throws IOException;
     }
 
-    record Remains(PartialDownloads partialDownloads, RefusedContents refusals, Fingerprints fingerprints) {}
+    record Remains(PartialDownloads partialDownloads, RefusedContents refusals) {}
 
     /// Creates a receiver that writes to `file`.
     ///
@@ -87,12 +87,10 @@ public final class Receiver implements AutoCloseable {
         this.part = part.path();
         this.target = target;
         this.expected = expected;
-        this.hashing = remains.fingerprints().first(expected == null ? 0 : expected.sizeBytes());
     }
 
     /// Writes a whole content from another file on this node. Call this instead of [#write].
-    void copy(OpenContent own, Fingerprints.Hashing again) throws IOException {
-        hashing = again;
+    void copy(OpenContent own) throws IOException {
         own.read(0, own.sizeBytes(), this::write);
     }
 
@@ -120,13 +118,13 @@ public final class Receiver implements AutoCloseable {
     public void keep(ByteBuffer bytes) throws IOException {
         long before = received;
         received += bytes.remaining();
-        hashing.update().accept(bytes);
+        digester.update(bytes);
         syncSince(before);
     }
 
     /// Writes the next bytes. Long runs of zeros become holes in the file.
     public void write(ByteBuffer bytes) throws IOException {
-        hashing.update().accept(bytes.duplicate());
+        digester.update(bytes.duplicate());
         long before = received;
         while (bytes.hasRemaining()) {
             int from = bytes.position();
@@ -291,7 +289,7 @@ public final class Receiver implements AutoCloseable {
         if (isHoleAtEnd || copiedBytes > received) {
             onDisk(() -> file.truncate(received));
         }
-        Content.File got = new Content.File(hashing.finish().get(), received);
+        Content.File got = new Content.File(Digest.finish(digester), received);
         if (expected != null && !got.equals(expected)) {
             isWorthless = true;
             throw new DigestMismatch(expected);

@@ -6,7 +6,6 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.read.FileDigests;
-import dev.lockstep.disk.content.read.Fingerprints;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
@@ -41,7 +40,6 @@ public final class StoredFiles {
     private final RelativePath history;
     private final PartialDownloads partialDownloads;
     private final AtomicLong parts = new AtomicLong();
-    private final Fingerprints fingerprints = new Fingerprints();
     /// The stat data of the files that are known to match their digests.
     private final VerifiedStamps checked = new VerifiedStamps();
     /// The verifications of large files that are in progress. Other threads wait for the running verification
@@ -60,11 +58,6 @@ public final class StoredFiles {
     /// Drops the cached verification result for a digest, so that the next check reads the file again.
     void doubt(Digest digest) {
         checked.remove(digest);
-        fingerprints.forget(digest);
-    }
-
-    public Fingerprints fingerprints() {
-        return fingerprints;
     }
 
     /// Returns whether a file in the staging directory has been verified and is unchanged since then. If so,
@@ -95,9 +88,8 @@ public final class StoredFiles {
     /// @return whether the file matches `content`
     public boolean verifyDisplaced(FileHandle file, Stamp stamp, Content.File content) throws IOException {
         Io.Supplier<Boolean> read = () -> {
-            boolean isRight = new Content.File(
-                            FileDigests.of(file, stamp.sizeBytes(), fingerprints.again(content)), stamp.sizeBytes())
-                    .equals(content);
+            boolean isRight =
+                    new Content.File(FileDigests.of(file, stamp.sizeBytes()), stamp.sizeBytes()).equals(content);
             Stamp linked = isRight ? state.stat(historyPath(content.digest())) : null;
             if (linked != null && linked.isUnchangedSince(stamp)) {
                 remember(content.digest(), stamp);
@@ -303,9 +295,7 @@ public final class StoredFiles {
 
     private boolean isRight(RelativePath path, Digest digest) throws IOException {
         try (FileHandle file = state.openRead(path)) {
-            Content.File expected = new Content.File(digest, file.stamp().sizeBytes());
-            return FileDigests.of(file, expected.sizeBytes(), fingerprints.again(expected))
-                    .equals(digest);
+            return FileDigests.of(file, file.stamp().sizeBytes()).equals(digest);
         }
     }
 

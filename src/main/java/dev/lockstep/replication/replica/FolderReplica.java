@@ -427,19 +427,13 @@ public final class FolderReplica implements AutoCloseable {
         }
     }
 
-    /// Remembers the fingerprint of a large file, and the chunks of one that has been rewritten.
+    /// Remembers the chunks of a large file that has been rewritten.
     private EditedBytes whileReading(long sizeBytes, boolean isRewritten) {
         return stores.contents()
-                .files()
-                .fingerprints()
-                .begin(sizeBytes)
-                .map(print -> new EditedBytes(print::update, print::remember))
-                .orElse(EditedBytes.UNUSED)
-                .and(stores.contents()
-                        .knownChunks()
-                        .begin(isRewritten ? sizeBytes : 0)
-                        .map(chunks -> new EditedBytes(chunks::take, chunks::end))
-                        .orElse(EditedBytes.UNUSED));
+                .knownChunks()
+                .begin(isRewritten ? sizeBytes : 0)
+                .map(chunks -> new EditedBytes(chunks::take, chunks::end))
+                .orElse(EditedBytes.UNUSED);
     }
 
     private void afterEvents(Runnable task) {

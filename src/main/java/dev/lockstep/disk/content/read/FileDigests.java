@@ -14,10 +14,6 @@ public final class FileDigests {
 
     public static Digest of(FileHandle file, long sizeBytes) throws IOException {
         MessageDigest digester = Digest.digester();
-        return of(file, sizeBytes, new Fingerprints.Hashing(digester::update, () -> Digest.finish(digester)));
-    }
-
-    public static Digest of(FileHandle file, long sizeBytes, Fingerprints.Hashing hashing) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(sizeBytes, 1, BUFFER_BYTES));
         long at = 0;
         while (at < sizeBytes) {
@@ -25,9 +21,9 @@ public final class FileDigests {
             if (got < 0) {
                 break;
             }
-            hashing.update().accept(buffer.flip());
+            digester.update(buffer.flip());
             at += got;
         }
-        return hashing.finish().get();
+        return Digest.finish(digester);
     }
 }

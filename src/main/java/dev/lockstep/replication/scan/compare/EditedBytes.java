@@ -11,8 +11,4 @@ import java.util.function.Consumer;
 ///     changed
 public record EditedBytes(Consumer<ByteBuffer> bytes, Consumer<Digest> end) {
     public static final EditedBytes UNUSED = new EditedBytes(_ -> {}, _ -> {});
-
-    public EditedBytes and(EditedBytes next) {
-        return new EditedBytes(bytes.andThen(next.bytes), end.andThen(next.end));
-    }
 }
