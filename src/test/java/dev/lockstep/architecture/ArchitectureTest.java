@@ -174,9 +174,8 @@ class ArchitectureTest {
     }
 
     /// Rewording a message must not change behavior, so code decides by an `ErrorCode`. The test finds searches
-    /// in values that are named like messages, and searches for a phrase. Besides `ExitReason`, which reads a
-    /// message that old releases have stored, only classes that read the messages of the operating system or of
-    /// a library are exempt.
+    /// in values that are named like messages, and searches for a phrase. Only `ExitReason` is exempt, which
+    /// reads a message that old releases have stored.
     @Test
     void noCodeDecidesByTheWordingOfAMessage() throws IOException {
         String search = "\\s*\\.(contains|startsWith|endsWith|equals|indexOf|matches)\\(\\s*";
@@ -188,7 +187,7 @@ class ArchitectureTest {
                 found.add(source.getFileName().toString().replace(".java", ""));
             }
         }
-        assertThat(found).containsOnly("ExitReason", "NativeLibrary", "PeerChannel", "RocksDatabase");
+        assertThat(found).containsOnly("ExitReason");
     }
 
     @Test

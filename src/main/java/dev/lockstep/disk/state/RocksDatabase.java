@@ -16,6 +16,7 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksObject;
+import org.rocksdb.Status;
 import org.rocksdb.WALRecoveryMode;
 
 /// An open RocksDB database in the state directory, with the settings that the catalog and the folder index share.
@@ -78,7 +79,9 @@ public final class RocksDatabase {
         return failed.getStatus() != null
                 && switch (failed.getStatus().getCode()) {
                     case Corruption, NotFound, InvalidArgument, NotSupported -> true;
-                    case IOError -> String.valueOf(failed.getMessage()).contains("No such file");
+                    // A missing file has the subcode `kPathNotFound`, which the Java binding maps to `Undefined`.
+                    // Other I/O errors have the subcode `None`, or one that the binding names.
+                    case IOError -> failed.getStatus().getSubCode() == Status.SubCode.Undefined;
                     default -> false;
                 };
     }

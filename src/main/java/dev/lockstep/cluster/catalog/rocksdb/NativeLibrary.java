@@ -28,11 +28,9 @@ final class NativeLibrary {
                 RocksDB.loadLibrary();
             }
         } catch (UnsatisfiedLinkError unloadable) {
-            String reason = String.valueOf(unloadable.getMessage());
             throw new IOException(
-                    reason.contains("libstdc++")
-                            ? "the C++ library of this system is missing or too old: install libstdc++ (libstdc++6 on Debian)"
-                            : "cannot load the library of RocksDB: " + reason,
+                    "cannot load the library of RocksDB (" + unloadable.getMessage()
+                            + "); if the C++ library is missing or too old, install libstdc++ (libstdc++6 on Debian)",
                     unloadable);
         }
         // Once the library is mapped into memory, the temporary file or symlink can be deleted.

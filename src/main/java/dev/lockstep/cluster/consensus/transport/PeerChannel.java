@@ -6,6 +6,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.link.NetworkLink;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -186,9 +187,7 @@ final class PeerChannel {
                 renew(used);
                 String message = peer + ": " + Causes.text(broken);
                 answer.completeExceptionally(
-                        message.endsWith("refused")
-                                ? new PeerCalls.Ended(message, failure)
-                                : new IOException(message, failure));
+                        isRefused(broken) ? new PeerCalls.Ended(message, failure) : new IOException(message, failure));
                 return;
             }
             String message = peer + ": "
@@ -198,6 +197,12 @@ final class PeerChannel {
                     status.getCode() == Status.Code.UNIMPLEMENTED
                             ? new UnknownMethod(message)
                             : ErrorTrailer.read(Status.trailersFromThrowable(failure), message));
+        }
+
+        /// The JDK reports a refused connection as a [ConnectException], and uses other classes for an unreachable
+        /// host. Netty's timeout is a subclass, and expires before that of the kernel.
+        private static boolean isRefused(Throwable broken) {
+            return Causes.root(broken).getClass() == ConnectException.class;
         }
 
         @Override

@@ -46,6 +46,9 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
+import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /// The port on which a node answers its peers. Until the Ratis server starts, this class listens on the port
@@ -355,6 +358,8 @@ public final class PeerPort implements PeerCalls {
     private PeerChannel channel(Target peer) {
         return channels.computeIfAbsent(MemberUri.of(peer), uri -> {
             NettyChannelBuilder builder = NettyChannelBuilder.forTarget(uri)
+                    .channelType(NioSocketChannel.class)
+                    .eventLoopGroup(Outgoing.LOOPS)
                     .proxyDetector(_ -> null)
                     .maxInboundMessageSize(FRAME_BYTES_MAX)
                     .flowControlWindow(MESSAGE_BYTES_MAX)
@@ -373,6 +378,13 @@ public final class PeerPort implements PeerCalls {
         channels.values().forEach(PeerChannel::close);
         answering.shutdownNow();
         streams.close();
+    }
+
+    /// The threads for the outgoing calls of all nodes in this process, like the shared threads that gRPC uses by
+    /// default. They use the JDK's sockets, because Netty's native sockets throw the same exception for a refused
+    /// connection as for a blackhole route or a local firewall rule. See [PeerCalls.Ended].
+    private static final class Outgoing {
+        static final NioEventLoopGroup LOOPS = new NioEventLoopGroup(0, new DefaultThreadFactory("peer-client", true));
     }
 
     /// Chooses the executor for an incoming call. Lockstep's own calls start on the network thread, because their

@@ -3,6 +3,7 @@ package dev.lockstep.cluster.consensus.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.base.failure.Causes;
 import dev.lockstep.base.failure.CodedException;
 import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Build;
@@ -11,6 +12,7 @@ import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.cluster.consensus.AddressBook;
+import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import dev.lockstep.cluster.consensus.ratis.RatisCluster;
 import dev.lockstep.cluster.link.NetworkLinks;
@@ -42,6 +44,8 @@ final class PeerPortIT {
             called.serve("echo", (_, _, request) -> request);
             assertThatThrownBy(() -> ask(caller, late))
                     .isInstanceOf(IOException.class)
+                    .matches(failure ->
+                            Causes.find(failure, PeerCalls.Ended.class).isPresent())
                     .hasMessage(late.address() + ": Connection refused");
 
             called.listen();
