@@ -14,7 +14,7 @@ final class DelayedOrderTest {
     @TempDir
     private Path snapshots;
 
-    /// The first save of the playlist has waited for more than 2 s when the network heals, but the last one has not.
+    /// The first two saves of the playlist have waited for more than 2 s when the network heals, but the last has not.
     @ParameterizedTest
     @ValueSource(strings = {"live/segment", "elsewhere/segment"})
     void fileThatIsSavedAgainWhileItWaitsDoesNotOvertakeARecentFile(String segment) {
@@ -27,7 +27,9 @@ final class DelayedOrderTest {
                 .then(new Happening.CutOff(1))
                 .save(1, "live/first", Scenario.LARGE)
                 .save(1, "live/playlist")
-                .pause(1_800)
+                .pause(100)
+                .save(1, "live/playlist")
+                .pause(1_700)
                 .save(1, segment, Scenario.LARGE)
                 .save(1, "live/playlist")
                 .pause(400)
