@@ -87,6 +87,7 @@ final class LocalCluster implements AutoCloseable {
         LocalCluster cluster = planned(3, flags).embedding(embedded);
         try {
             cluster.startAll();
+            cluster.awaitNewestFormat();
             return cluster;
         } catch (IOException | RuntimeException | Error e) {
             System.err.println(cluster.report());

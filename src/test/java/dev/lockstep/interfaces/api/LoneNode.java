@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.NodeId;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.members.Peers;
 import dev.lockstep.history.edit.PathEdits;
 import dev.lockstep.interfaces.api.request.Route;
@@ -47,7 +49,10 @@ public final class LoneNode implements AutoCloseable {
         folder = config.folder();
         node = Node.start(config, line -> {}, fatal);
         server = ApiServer.start(config.http(), https, node);
-        Awaitility.await("ready").atMost(Duration.ofMinutes(1)).until(node::isReady);
+        // The raise of the format is a log entry, which must not arrive in the middle of a test.
+        Awaitility.await("ready")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> node.isReady() && node.read(Catalog.View::format) == CommandCodec.FORMAT);
     }
 
     public Address address() {
