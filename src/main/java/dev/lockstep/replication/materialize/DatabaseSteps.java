@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -48,7 +49,7 @@ public final class DatabaseSteps {
     private final UndoneFiles undone;
     private final Background background;
     private final Decisions decisions;
-    private final Map<Inode, IOException> errors;
+    private final Map<Inode, IOException> errors = new ConcurrentHashMap<>();
 
     /// What the steps need from the catalog and the control loop.
     ///
@@ -63,15 +64,13 @@ public final class DatabaseSteps {
             ContentStore contents,
             UndoneFiles undone,
             Background background,
-            Decisions decisions,
-            Map<Inode, IOException> errors) {
+            Decisions decisions) {
         this.folder = folder;
         this.live = live;
         this.contents = contents;
         this.undone = undone;
         this.background = background;
         this.decisions = decisions;
-        this.errors = errors;
     }
 
     /// @return null if the step has to run as for any other file

@@ -92,7 +92,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -394,13 +393,7 @@ public final class FolderReplica implements AutoCloseable {
                 upkeep.doubtful(),
                 new Materializer.IgnoredContents(scanner::holdsOnlyIgnored, scanner::leaveBehind),
                 new DatabaseSteps(
-                        disk,
-                        scanner.databases(),
-                        stores.contents(),
-                        stores.undone(),
-                        background,
-                        decisions,
-                        new ConcurrentHashMap<>()));
+                        disk, scanner.databases(), stores.contents(), stores.undone(), background, decisions));
         PlacingOrder order = new PlacingOrder(trees, cluster.peers(), retries, scheduling.clock());
         Steps.Shortcuts shortcuts = new Steps.Shortcuts(watching.watchEmpty(), wholeTreeFilesMin);
         NeededContents needed = new NeededContents(
