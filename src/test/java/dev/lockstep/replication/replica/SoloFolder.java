@@ -123,7 +123,6 @@ public final class SoloFolder {
     FolderReplica.Thresholds thresholds = FolderReplica.Thresholds.USUAL;
     /// Runs each iteration of the control loop. A test can replace this executor to observe the iterations.
     Executor aroundTurn = Runnable::run;
-    /// Whether to simulate a member that cannot read the newest log format.
 
     /// The log index of the last checkpoint (sync point).
     public final AtomicLong syncedIndex = new AtomicLong();
