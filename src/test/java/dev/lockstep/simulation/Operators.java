@@ -9,6 +9,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Retention;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.consensus.MemberChange;
 import dev.lockstep.cluster.consensus.MemberList;
 import dev.lockstep.cluster.members.JoinTerms;
@@ -387,13 +388,16 @@ final class Operators {
     }
 
     /// Returns whether this file content is the current version of a file, or the newest version in the history
-    /// of a file.
+    /// of a file. The dropped version of a generated file has a history of its own, but has never been a file.
     private boolean isWorthMost(Digest content) {
         return simulation.machines().stream()
                 .anyMatch(machine -> new Catalog(machine.catalogStore()).walk(view -> {
                     List<Content> best = new ArrayList<>();
                     view.forEachEntry(entry -> best.add(entry.content()));
-                    view.forEachHistory(lines -> lines.getLast().state().ifPresent(state -> best.add(state.content())));
+                    view.forEachHistory(lines -> lines.getLast()
+                            .state()
+                            .filter(_ -> lines.getLast().what() != HistoryRecord.What.DROPPED)
+                            .ifPresent(state -> best.add(state.content())));
                     return view.appliedIndex() >= lastChangeIndex()
                             && best.stream()
                                     .anyMatch(one -> one instanceof Content.File file
