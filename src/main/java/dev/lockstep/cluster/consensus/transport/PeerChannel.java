@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ClientStreamTracer;
+import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
@@ -89,6 +90,16 @@ final class PeerChannel {
         if (used.equals(connection)) {
             channel.enterIdle();
             connection = new Connection();
+        }
+    }
+
+    /// Runs a task once [#renew] has taken effect, so that a retry does not fail with the old connection. gRPC
+    /// processes `enterIdle` later, but in order with this request, which an open channel answers at once.
+    private void afterRenewal(Runnable task) {
+        if (channel.isShutdown()) {
+            task.run();
+        } else {
+            channel.notifyWhenStateChanged(ConnectivityState.SHUTDOWN, task);
         }
     }
 
@@ -186,8 +197,9 @@ final class PeerChannel {
             if (broken != null) {
                 renew(used);
                 String message = peer + ": " + Causes.text(broken);
-                answer.completeExceptionally(
-                        isRefused(broken) ? new PeerCalls.Ended(message, failure) : new IOException(message, failure));
+                IOException reported =
+                        isRefused(broken) ? new PeerCalls.Ended(message, failure) : new IOException(message, failure);
+                afterRenewal(() -> answer.completeExceptionally(reported));
                 return;
             }
             String message = peer + ": "

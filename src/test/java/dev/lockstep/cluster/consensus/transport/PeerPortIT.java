@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +35,7 @@ final class PeerPortIT {
 
     /// The nodes of a cluster start one after the other. The first node's calls fail until the next node listens,
     /// and must succeed soon afterwards.
-    @Test
+    @RepeatedTest(20)
     void nodeIsReachableAsSoonAsThePortIsOpen() throws Exception {
         List<Member> members = RatisCluster.members(2, List.of());
         Member late = members.get(1);
