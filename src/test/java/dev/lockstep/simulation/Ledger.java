@@ -384,10 +384,11 @@ final class Ledger {
             RelativePath path = put.entryPath().path();
             Inode inode = machine.disk().findOrNull(machine.folder(), path);
             // If the mtime differs, the proposal refers to another file that was at this path earlier.
-            boolean isSame =
-                    inode != null && inode.mtimeNanos == put.attributes().mtimeNanos();
+            if (inode == null || inode.mtimeNanos != put.attributes().mtimeNanos()) {
+                return;
+            }
             Damage damage = damaged.get(inode);
-            if (!isSame || damage == null || !file.digest().equals(damage.now())) {
+            if (damage == null || !file.digest().equals(damage.now())) {
                 return;
             }
             if (isUntraceable(damage, put)) {

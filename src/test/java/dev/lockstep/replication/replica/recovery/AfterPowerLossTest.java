@@ -14,6 +14,8 @@ import dev.lockstep.replication.replica.FaultyRoot;
 import dev.lockstep.replication.replica.SoloFolder;
 import dev.lockstep.replication.watch.Hint;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -346,13 +348,15 @@ final class AfterPowerLossTest {
             default -> solo.peerCreates("f", "text");
         }
         solo.launchAfterPowerLoss(syncedIndex, bootNanos);
-        Files.writeString(solo.folder.resolve("upload"), "incomplete");
-        solo.replica().hint(new Hint.Dirty(RelativePath.of("upload"), Hint.Cause.CREATED));
-        solo.replica().hint(new Hint.Dirty(RelativePath.of("upload"), Hint.Cause.MODIFIED));
-        solo.until(() -> solo.recorded("f") != null);
-        assertThat(solo.replica().isRecovered()).isFalse();
+        try (OutputStream upload = Files.newOutputStream(solo.folder.resolve("upload"))) {
+            upload.write("incomplete".getBytes(StandardCharsets.UTF_8));
+            solo.replica().hint(new Hint.Dirty(RelativePath.of("upload"), Hint.Cause.CREATED));
+            solo.replica().hint(new Hint.Dirty(RelativePath.of("upload"), Hint.Cause.MODIFIED));
+            solo.until(() -> solo.recorded("f") != null);
+            assertThat(solo.replica().isRecovered()).isFalse();
 
-        Files.delete(file);
+            Files.delete(file);
+        }
         solo.awaitSettled();
 
         assertThat(file).doesNotExist();
