@@ -84,6 +84,29 @@ final class ConvergenceTest {
         assertThat(ending.paths()).containsExactly(at(".lockstepignore"), at("cache"));
     }
 
+    /// Node 3 cannot write `site/cache`, because it has an ignored file at that path. The old directory ends up
+    /// beside or inside the new one.
+    @ParameterizedTest
+    @ValueSource(strings = {"old", "site/old"})
+    void entryThatCannotBeWrittenDoesNotDelayTheReplacementOfItsDirectory(String newPath) {
+        Scenario scenario = new Scenario()
+                .makeDirectories(1, "site")
+                .pause(1_000)
+                .then(new Happening.Killed(3, 0))
+                .makeDirectories(1, "site/cache")
+                .save(1, "site/cache/page")
+                .pause(1_000)
+                .then(3, new UserStep.SaveRules("/site/cache\n"))
+                .save(3, "site/cache")
+                .then(new Happening.Started(3))
+                .pause(3_000)
+                .then(1, new UserStep.Rename(at("site"), at("aside"), RenameMode.REPLACE))
+                .makeDirectories(1, "site")
+                .then(1, new UserStep.Rename(at("aside"), at(newPath), RenameMode.REPLACE));
+
+        assertThat(scenario.run(snapshots).violations()).isEmpty();
+    }
+
     /// The hard link forces the node to copy the old version to the history, instead of renaming it.
     @ParameterizedTest
     @ValueSource(ints = {Scenario.LARGE, 140_000})

@@ -7,12 +7,16 @@ import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.naming.LinkTargets;
 import dev.lockstep.disk.index.IndexRecord;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks which directories still lack committed files, so that programs never see an incomplete directory, such
@@ -91,6 +95,50 @@ public final class Arrivals {
         return isAwaited(firstCommitted, directory, logIndex);
     }
 
+    /// Like [#isAwaited(EntryId, long)], but disregards the entries that would be written below `outgoing`, a
+    /// directory that is about to lose its name, if one of them is failing. That wait might never end, and the name
+    /// lacks these entries already.
+    boolean isAwaitedBeside(Item outgoing, Predicate<EntryId> failing, EntryId directory, long logIndex) {
+        if (!isAwaited(directory, logIndex)) {
+            return false;
+        }
+        return scope.isMoreLacking()
+                || lacking(failing).noneMatch(entry -> isWrittenBelow(entry, outgoing))
+                || lacking(_ -> true)
+                        .anyMatch(entry -> entry.revision().logIndex() <= logIndex
+                                && upFrom(entry).anyMatch(at -> at.id().equals(directory))
+                                && !isWrittenBelow(entry, outgoing));
+    }
+
+    private Stream<Entry> lacking(Predicate<EntryId> filter) {
+        return scope.lacking().stream()
+                .filter(filter)
+                .map(trees::entry)
+                .filter(Objects::nonNull)
+                .filter(entry -> isWorthAwaiting(entry, trees.index().main(entry.id())));
+    }
+
+    private boolean isWorthAwaiting(Entry entry, @Nullable IndexRecord record) {
+        return isLacking(entry, record) && (record == null || !open.test(entry.id()));
+    }
+
+    /// Returns whether the nearest ancestor that the folder has is `directory`, or is below it on disk.
+    private boolean isWrittenBelow(Entry entry, Item directory) {
+        return upFrom(entry)
+                .map(trees::target)
+                .filter(Objects::nonNull)
+                .limit(1)
+                .anyMatch(target -> trees.isWithin(target, directory));
+    }
+
+    private Stream<Entry> upFrom(Entry entry) {
+        List<Entry> entries = new ArrayList<>();
+        for (Entry at = entry; at != null && !at.id().equals(EntryId.ROOT); at = trees.entry(at.parent())) {
+            entries.add(at);
+        }
+        return entries.stream();
+    }
+
     private boolean isAwaited(Map<EntryId, Long> lowest, EntryId directory, long logIndex) {
         if (first.isEmpty() && !scope.isMoreLacking()) {
             first.put(EntryId.ROOT, Long.MAX_VALUE);
@@ -119,7 +167,7 @@ public final class Arrivals {
         if (entry != null && record != null && isToMove(entry, record) && !open.test(id)) {
             enter(firstMoved, entry, entry.changed().logIndex());
         }
-        if (entry == null || !isLacking(entry, record) || (record != null && open.test(id))) {
+        if (entry == null || !isWorthAwaiting(entry, record)) {
             return;
         }
         enter(first, entry, record == null ? 0 : entry.revision().logIndex());

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Plans a three-way merge of the catalog (the state that the cluster has agreed on), the folder index (the base:
@@ -683,7 +684,8 @@ public final class Reconciler {
 
     /// Postpones all moves of a commit that replaces one directory by renaming another directory. The moves wait
     /// until all earlier committed files of both directories have been written to disk. Programs therefore never
-    /// see an incomplete directory under the name.
+    /// see an incomplete directory under the name. The moves do not wait for a replaced directory that cannot be
+    /// completed, unless the two directories swap their names.
     private void noteAwaitedExchange(Inode file) {
         IndexRecord record = trees.index().record(file);
         Entry entry = record == null || !record.content().isDirectory() ? null : trees.entry(record.id());
@@ -692,11 +694,21 @@ public final class Reconciler {
         IndexRecord other = there == null || there.inode().equals(file)
                 ? null
                 : trees.index().record(there.inode());
-        if (entry != null && other != null && other.content().isDirectory()) {
-            long logIndex = entry.changed().logIndex();
-            if (arrivals.isAwaited(entry.id(), logIndex) || arrivals.isAwaited(other.id(), logIndex)) {
-                awaitedCommits.add(logIndex);
-            }
+        if (record == null
+                || entry == null
+                || there == null
+                || other == null
+                || !other.content().isDirectory()) {
+            return;
+        }
+        long logIndex = entry.changed().logIndex();
+        Entry replaced = trees.entry(other.id());
+        boolean isSwap = replaced != null && record.diskName().equals(trees.target(replaced));
+        if (Stream.of(entry.id(), other.id())
+                .anyMatch(directory -> isSwap
+                        ? arrivals.isAwaited(directory, logIndex)
+                        : arrivals.isAwaitedBeside(there, placement::isFailing, directory, logIndex))) {
+            awaitedCommits.add(logIndex);
         }
     }
 
