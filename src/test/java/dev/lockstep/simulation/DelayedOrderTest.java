@@ -2,6 +2,8 @@ package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.simulation.Script.Happening;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -11,6 +13,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the order of changes that were made while their node was disconnected or stopped.
 final class DelayedOrderTest {
+    /// The slot of a log that stays open, and the token of its first write.
+    private static final int LOG = 1_000;
+
     @TempDir
     private Path snapshots;
 
@@ -74,6 +79,64 @@ final class DelayedOrderTest {
                 .pause(5_000);
 
         assertThat(scenario.run(snapshots).violations()).isEmpty();
+    }
+
+    /// The batch does not fit into memory. The log is closed last, so it is still unread when the batch is split.
+    @Test
+    void pointerInASplitBatchWaitsForALogThatIsStillQueued() {
+        Scenario scenario = storeWhoseNodeIsCutOff(0)
+                .then(1, new UserStep.Write(LOG, LOG + 1, 1))
+                .save(1, "db/CURRENT.lock")
+                .then(1, new UserStep.Rename(at("db/CURRENT.lock"), at("db/CURRENT"), RenameMode.REPLACE));
+        for (int number = 0; number < 30; number++) {
+            scenario.save(1, "db/table" + number);
+        }
+
+        assertThat(closeLogAndHeal(scenario).run(snapshots).violations()).isEmpty();
+    }
+
+    /// The edits leave no memory for reading the log, so they cannot wait for it.
+    @Test
+    void editsThatFillTheMemoryDoNotWaitForAQueuedLogIndefinitely() {
+        Scenario scenario = storeWhoseNodeIsCutOff(30)
+                .then(1, new UserStep.Write(LOG, LOG + 1, 1))
+                .then(1, new UserStep.Rename(at("db/index0"), at("db/renamed"), RenameMode.REPLACE));
+        for (int number = 1; number < 30; number++) {
+            scenario.save(1, "db/index" + number);
+        }
+
+        assertThat(closeLogAndHeal(scenario).run(snapshots).violations()).isEmpty();
+    }
+
+    /// The last write to the log is read, but cannot be committed. The node therefore does not read the log again.
+    private static Scenario storeWhoseNodeIsCutOff(int indexFiles) {
+        Scenario scenario = new Scenario()
+                .judgedAs(Routine.STORE)
+                .withLittleMemory()
+                .makeDirectories(1, "db")
+                .save(1, "db/LOCK")
+                .save(1, "db/CURRENT.lock")
+                .then(1, new UserStep.Rename(at("db/CURRENT.lock"), at("db/CURRENT"), RenameMode.REPLACE));
+        for (int number = 0; number < indexFiles; number++) {
+            scenario.save(1, "db/index" + number);
+        }
+        return scenario.pause(3_000)
+                .then(new Happening.CutOff(1))
+                .then(1, new UserStep.Open(LOG, at("db/log"), UserStep.Opening.APPEND))
+                .then(1, new UserStep.Write(LOG, LOG, Scenario.LARGE))
+                .pause(3_000);
+    }
+
+    private static Scenario closeLogAndHeal(Scenario scenario) {
+        return scenario.pause(100)
+                .then(1, new UserStep.Close(LOG))
+                .pause(100)
+                .then(new Happening.Healed())
+                .pause(20_000);
+    }
+
+    private static RelativePath at(String path) {
+        return RelativePath.of(path);
     }
 
     private static Scenario repositoryWhoseNodeIsStopped() {

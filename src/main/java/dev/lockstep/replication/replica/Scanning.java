@@ -33,7 +33,8 @@ import java.util.stream.Stream;
 /// 1. Changes that wait for earlier files are returned to the scan queue, so that the earlier files are read first.
 /// 2. Renames and deletions stop waiting for the end of the scan, see [Pressure].
 /// 3. Changes that belong together, but do not fit into memory together, proceed one by one.
-/// 4. The changes are set aside on disk and retried later, so that they do not block the rest of the folder.
+/// 4. The edits among them stop waiting for unread files that may be logs.
+/// 5. The changes are set aside on disk and retried later, so that they do not block the rest of the folder.
 ///
 /// A renamed directory cannot be set aside, because it would then count as deleted. If such renames alone fill the
 /// memory and depend on each other, the directory walk finishes regardless, on the reserve of the heap.
@@ -41,7 +42,7 @@ final class Scanning implements TurnTaker {
     /// A remedy is judged after at most this many reconciliation plans. One is not enough, because a plan may only
     /// prepare the next one. The number is limited because commits from other nodes can cause plans indefinitely.
     private static final int PLANS_AWAITED_MAX = 4;
-    /// How long a stall lasts before each of the remedies 3 and 4. Ordinary delays of a change end sooner.
+    /// How long a stall lasts before each of the remedies 3 to 5. Ordinary delays of a change end sooner.
     private static final long STALL_NANOS = 2 * OrderRules.OVERTAKE_AFTER_NANOS;
 
     private static final long POLL_NANOS = 100_000_000;
@@ -174,7 +175,11 @@ final class Scanning implements TurnTaker {
         if (needed.compareTo(observation.pressure()) > 0) {
             observation.setPressure(needed);
         } else if (stalledNanos >= 2 * STALL_NANOS) {
-            setAside(nowNanos);
+            if (!isHalted() && gate.releaseEdits()) {
+                stalledNanos = STALL_NANOS;
+            } else {
+                setAside(nowNanos);
+            }
         } else if (!isLong || isHalted() || !gate.splitLargestBatch()) {
             return;
         }

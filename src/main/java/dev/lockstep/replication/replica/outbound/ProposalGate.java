@@ -157,6 +157,20 @@ public final class ProposalGate implements TurnTaker {
                 .orElse(false);
     }
 
+    /// Lets the edits of one split directory pass the files in the scan queue. Call this if the memory stays full, so
+    /// that those files cannot be read.
+    ///
+    /// @return false if no directory has such edits
+    public boolean releaseEdits() {
+        return trees.outgoing()
+                .held()
+                .map(Held::change)
+                .filter(change -> change.kind() == ChangeKind.EDIT && change.has(HoldReason.SKIPPED_VERSIONS))
+                .flatMap(change -> change.ordered().stream())
+                .sorted()
+                .anyMatch(changes.relaxed()::releaseEdits);
+    }
+
     // --- before a plan ---
 
     /// Evaluates the ordering rules before reconciliation. New files that would be held back anyway are excluded

@@ -20,17 +20,26 @@ import java.util.stream.Collectors;
 
 /// Lets an ordered directory make progress although a batch cannot be completed, because it does not fit into memory,
 /// or because its files never pause together. New data then goes ahead. Edits still wait for the logs that they may
-/// point to, and deletions wait for everything before them.
+/// point to, unless they leave no memory for reading those logs. Deletions wait for everything before them.
 final class RelaxedBatches {
     /// The ordered directories whose changes form no batches until the scan is complete.
     private final Set<RelativePath> split = new HashSet<>();
+
+    /// The split directories whose edits no longer wait for the files in the scan queue.
+    private final Set<RelativePath> released = new HashSet<>();
 
     boolean split(RelativePath orderedDirectory) {
         return split.add(orderedDirectory);
     }
 
+    /// @return false if the directory is not split, or if its edits are released already
+    boolean releaseEdits(RelativePath orderedDirectory) {
+        return split.contains(orderedDirectory) && released.add(orderedDirectory);
+    }
+
     void endSplits() {
         split.clear();
+        released.clear();
     }
 
     boolean isSplit(PendingChange<Inode> change) {
@@ -68,23 +77,31 @@ final class RelaxedBatches {
                 result.add(change);
             }
         }
-        Predicate<PendingChange<Inode>> isLateEdit = one -> one.kind() == ChangeKind.EDIT && follows(one, lateLogs);
+        Predicate<PendingChange<Inode>> isLateEdit = one -> one.kind() == ChangeKind.EDIT
+                && (follows(one, lateLogs) || (followsQueued(one, unscanned) && !isReleased(one)));
         result.stream().filter(isLateEdit).forEach(edit -> note(lateFiles, edit));
         result.replaceAll(change -> {
             Completion last = change.span().last();
             boolean isLate = isLateEdit.test(change)
                     || (change.kind() == ChangeKind.DELETION
-                            && (follows(change, lateFiles)
-                                    || (isSplit(change)
-                                            && unscanned.isAnySuperseded(
-                                                    change.path(),
-                                                    last,
-                                                    change.ordered().orElseThrow()))));
+                            && (follows(change, lateFiles) || followsQueued(change, unscanned)));
             PendingChange<Inode> alone =
                     isSplit(change) ? change.with(change.span().between(last, last)) : change;
             return isLate ? alone.heldBy(HoldReason.SKIPPED_VERSIONS) : alone;
         });
         return result;
+    }
+
+    /// Returns whether a file in the scan queue was written before the change, and again later. Until that file is
+    /// read, it may be a log.
+    private boolean followsQueued(PendingChange<Inode> change, UnscannedFiles unscanned) {
+        return isSplit(change)
+                && unscanned.isAnySuperseded(
+                        change.path(), change.span().last(), change.ordered().orElseThrow());
+    }
+
+    private boolean isReleased(PendingChange<Inode> change) {
+        return change.ordered().filter(released::contains).isPresent();
     }
 
     private static void note(Map<RelativePath, Completion> earliest, PendingChange<Inode> change) {
