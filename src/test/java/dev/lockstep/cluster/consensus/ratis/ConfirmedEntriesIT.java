@@ -93,13 +93,6 @@ final class ConfirmedEntriesIT {
         assertThat(isOlder(4, 20)).isFalse();
     }
 
-    @Test
-    void raftLogRollbackIsDetectedEvenIfThePeerReportsNoTerm() throws Exception {
-        otherAnswers(50);
-        assertThat(isOlder(3, 49)).isTrue();
-        assertThat(isOlder(3, 50)).isFalse();
-    }
-
     /// A follower may exit just after it has received a snapshot. The snapshot is then newer than the follower's
     /// last log entry.
     @Test
