@@ -67,6 +67,6 @@ public interface MirrorSource {
     /// Opens the contents of up to [Limits#BATCH_FILES_MAX] files with one request. For each file in turn, the
     /// stream has a length of 8 bytes and then that many bytes. The length is -1 if the server lacks the file.
     ///
-    /// @return empty if the server does not send batches
+    /// @return empty if the request for a batch is refused
     Optional<InputStream> openBatch(List<MirrorEntry> files) throws IOException;
 }

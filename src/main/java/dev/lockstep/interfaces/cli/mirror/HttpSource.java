@@ -176,7 +176,7 @@ final class HttpSource implements MirrorSource {
         try {
             return Optional.of(servers.get(target, 0, Duration.ZERO).getInputStream());
         } catch (MirrorServers.ServerFailure failure) {
-            // A server of version 1.1 answers 403 or 404, which a cache's check of the credential may turn into 500.
+            // A proxy may refuse the route or its long URL, and still pass the requests for single files.
             if (failure.status() >= HttpURLConnection.HTTP_BAD_REQUEST
                     && failure.status() <= HttpURLConnection.HTTP_INTERNAL_ERROR) {
                 return Optional.empty();
