@@ -43,6 +43,12 @@ final class Scenario {
         return this;
     }
 
+    /// Makes the nodes take a snapshot and truncate their Raft logs after this many entries.
+    Scenario withSnapshotEvery(int entries) {
+        setting = new Setting(0, 3, 1, false, entries, 2_000_000, false);
+        return this;
+    }
+
     Scenario pause(long millis) {
         nowNanos += Duration.ofMillis(millis).toNanos();
         return this;
@@ -65,6 +71,13 @@ final class Scenario {
     Scenario write(int machine, String path, int lineCount) {
         then(machine, new UserStep.Open(++lastToken, RelativePath.of(path), UserStep.Opening.TRUNCATE));
         return then(machine, new UserStep.Write(lastToken, lastToken, lineCount));
+    }
+
+    /// Appends one line to a file, and closes the file.
+    Scenario append(int machine, String path) {
+        then(machine, new UserStep.Open(++lastToken, RelativePath.of(path), UserStep.Opening.APPEND));
+        then(machine, new UserStep.Write(lastToken, lastToken, 1));
+        return close(machine).pause(1);
     }
 
     /// Closes the file of the last [#write].

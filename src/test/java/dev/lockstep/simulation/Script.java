@@ -103,6 +103,9 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         ///     immediately
         record Killed(int machine, int afterOperations) implements Happening {}
 
+        /// The node's process is killed when it has written half of the bytes of its next append.
+        record KilledWhileAppending(int machine) implements Happening {}
+
         /// The machine loses power and reboots immediately. Its node is not started.
         ///
         /// @param afterOperations the number of disk operations that the node still performs. 0 cuts the

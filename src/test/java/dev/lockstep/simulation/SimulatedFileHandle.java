@@ -92,6 +92,7 @@ final class SimulatedFileHandle implements FileHandle {
             process.node().ifPresent(node -> node.ledger().growth().beginsToAppend(dentry.inode));
             // Append in two halves, because a kill can interrupt a real write between two pages.
             append(source, source.remaining() / 2);
+            process.node().ifPresent(SimulatedProcess::appendedHalf);
             append(source, source.remaining());
             process.node().ifPresent(node -> node.ledger().growth().appendedByNode(node.machine(), dentry.inode));
             return;

@@ -56,6 +56,7 @@ final class SimulatedProcess implements DiskProcess {
     private long operations;
     private long diesAtOperation = Long.MAX_VALUE;
     private boolean diesOfPowerLoss;
+    private boolean diesWhileAppending;
     private boolean isReading;
     private @Nullable SimulatedLoop loop;
     private @Nullable Catalog catalog;
@@ -386,6 +387,11 @@ final class SimulatedProcess implements DiskProcess {
         diesAtOperation = operations + moreOperations;
     }
 
+    /// Kills the process when it has written half of the bytes of its next append.
+    void killWhileAppending() {
+        diesWhileAppending = true;
+    }
+
     /// Lets the process perform `moreOperations` further disk operations, and cuts the power just before the next
     /// one. With 0, the power is cut immediately.
     void losePowerAfter(int moreOperations) {
@@ -400,6 +406,7 @@ final class SimulatedProcess implements DiskProcess {
     /// Cancels a scheduled kill or power loss.
     void spare() {
         diesOfPowerLoss = false;
+        diesWhileAppending = false;
         diesAtOperation = Long.MAX_VALUE;
     }
 
@@ -436,6 +443,13 @@ final class SimulatedProcess implements DiskProcess {
     @Override
     public Optional<SimulatedProcess> node() {
         return Optional.of(this);
+    }
+
+    /// Called between the two halves of an append.
+    void appendedHalf() {
+        if (diesWhileAppending) {
+            killAfter(0);
+        }
     }
 
     /// Called after the process has renamed or removed the entry at a path.

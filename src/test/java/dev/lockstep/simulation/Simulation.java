@@ -361,6 +361,8 @@ final class Simulation {
             case Script.Happening.Acts(int machine, UserStep step, int afterOperations) ->
                 machine(machine).user().act(step, afterOperations, USER_PATIENCE.toNanos());
             case Script.Happening.Killed(int machine, int afterOperations) -> kill(machine(machine), afterOperations);
+            case Script.Happening.KilledWhileAppending(int machine) ->
+                Objects.requireNonNull(machine(machine).process()).killWhileAppending();
             case Script.Happening.PowerLost(int machine, int afterOperations) ->
                 losePower(machine(machine), afterOperations);
             case Script.Happening.DiskFails(int machine) ->

@@ -50,13 +50,14 @@
 ///
 /// 2. **Staged** (`StagedContents`, `staged/DIGEST`). A `Receiver` stores a verified, durable file here when a
 ///    proposer sends a content before its commit, when this node fetches a content, or when a client uploads one.
-///    A proposer may also stage a private copy of its own file to complete the write quorum. Normally `Staging`
-///    takes the file, and the materializer renames it into the folder. If the folder got a copy instead, or the
-///    file was a private copy, `SyncPoints` deletes the staged file once the folder is durable. A content that
-///    will not be placed is moved to the history: by `CommitIntake` if a newer revision supersedes it, by
-///    `Fetches` if it is no longer needed when it arrives, and by `StagedSweep` if no entry needs it and no
-///    proposer claims it (`CopyLeases`). A witness has no folder, so `WitnessStore` deletes its contents once the
-///    servers have them or no longer need them.
+///    A proposer may also stage a private copy of its own file to complete the write quorum, and `Appends` stages
+///    a small content before it appends the new bytes to the file in the folder. Normally `Staging` takes the
+///    file, and the materializer renames it into the folder. If the folder got a copy instead, or the file was a
+///    private copy, `SyncPoints` deletes the staged file once the folder is durable. A content that will not be
+///    placed is moved to the history: by `CommitIntake` if a newer revision supersedes it, by `Fetches` if it is
+///    no longer needed when it arrives, and by `StagedSweep` if no entry needs it and no proposer claims it
+///    (`CopyLeases`). A witness has no folder, so `WitnessStore` deletes its contents once the servers have them
+///    or no longer need them.
 ///
 /// 3. **Folder** (`FolderContents`). Applications write files here, and the materializer places committed
 ///    revisions. The store normally keeps no second copy of a current file, and finds the file through the folder

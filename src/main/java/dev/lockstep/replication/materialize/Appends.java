@@ -122,6 +122,9 @@ final class Appends {
 
     /// Returns the bytes that were appended between the versions `from` and `to`, or null if they are not
     /// available. Also saves the version `from` in the history.
+    ///
+    /// The version `to` is staged, because it may be only in memory, and [#resume] needs it after a kill. The Raft
+    /// log does not supply it again if this node catches up from a snapshot.
     private GrowingCopies.@Nullable Tail smallTail(Content.File from, Content.File to) throws IOException {
         try (OpenContent open = contents.open(to.digest(), ContentCheck.STORED_FILES)) {
             Bytes bytes = open == null || !open.beginsWith(from) ? null : open.first(to.sizeBytes());
@@ -129,6 +132,7 @@ final class Appends {
                 return null;
             }
             contents.keepHistory(from.digest(), bytes.slice(0, (int) from.sizeBytes()));
+            contents.stage(to.digest(), bytes);
             return new GrowingCopies.Tail(bytes.buffer().position((int) from.sizeBytes()), to);
         }
     }
