@@ -155,9 +155,20 @@ public final class Backlog {
     /// Removes a file's catalog entry from reconciliation while this node is proposing a change of the file.
     /// Does nothing if a commit has changed the entry and is not in the folder yet.
     public void proposing(IndexRecord file) {
-        if (incoming.since(file.id()) == null) {
+        if (incoming.since(file.id()) == null && !isBehindCatalog(file.id())) {
             incoming.finished(file.id());
         }
+    }
+
+    /// Returns whether the folder index lacks the current state of an entry. The backlog alone cannot tell, because
+    /// it does not know the commits from before the node started, or those in a Raft snapshot.
+    private boolean isBehindCatalog(EntryId id) {
+        Entry entry = id.equals(EntryId.ROOT) ? null : catalog.entry(id);
+        if (entry == null) {
+            return false;
+        }
+        IndexRecord record = index.main(id);
+        return record == null || !UpToDate.isRecorded(record, entry, index::main);
     }
 
     /// Schedules a file and its catalog entry to be reconciled again, for example because the file's index record
