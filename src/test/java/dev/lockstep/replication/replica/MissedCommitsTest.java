@@ -77,6 +77,29 @@ final class MissedCommitsTest {
         assertThat(solo.status().placedIndex()).isGreaterThanOrEqualTo(last);
     }
 
+    /// The FIFO keeps the node from writing the file.
+    @Test
+    void laterCommitDoesNotMakeAMissedOneCountAsPlaced() throws Exception {
+        Path blocked = solo.folder.resolve("blocked");
+        assertThat(new ProcessBuilder("mkfifo", blocked.toString()).start().waitFor())
+                .isZero();
+        solo.peerCreates("blocked", "first");
+        long missed = solo.logIndex();
+        solo.launch();
+        solo.replay();
+        solo.barrier(true);
+        assertThat(solo.answer(solo.replica().compared())).isTrue();
+
+        solo.peerEdits("blocked", "second");
+
+        assertThat(solo.status().placedIndex()).isLessThan(missed);
+
+        Files.delete(blocked);
+        solo.awaitSettled();
+
+        assertThat(solo.status().placedIndex()).isEqualTo(solo.logIndex());
+    }
+
     private void assertLackingUntilTheProposalIsDecided() throws Exception {
         long missed = solo.logIndex();
 

@@ -229,9 +229,7 @@ public final class Backlog {
 
     /// Adds a batch of differences between the folder index and the catalog to the backlog.
     public void found(Differences.Page page) {
-        page.entries().stream()
-                .filter(one -> !incoming.window().contains(one.id()))
-                .forEach(one -> incoming.defer(one, Optional.empty()));
+        page.entries().forEach(incoming::found);
         page.files().forEach(outgoing::changed);
         if (page.isLast()) {
             comparisons--;

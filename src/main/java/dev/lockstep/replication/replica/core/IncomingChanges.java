@@ -46,6 +46,12 @@ public final class IncomingChanges {
         private RemoteChange state = READY;
         private @Nullable Since since;
         private @Nullable Range range;
+        /// Whether the folder may lack unknown commits, which are older than `since`.
+        private boolean hasMissedCommits;
+
+        private long indexBefore() {
+            return since == null || hasMissedCommits ? 0 : since.logIndex() - 1;
+        }
     }
 
     IncomingChanges(HeapBounds bounds) {
@@ -79,6 +85,16 @@ public final class IncomingChanges {
     /// The entry may differ from the folder for another reason than a commit.
     public void changed(EntryId id) {
         var _ = record(id);
+    }
+
+    /// A full comparison with the catalog has found that the entry differs from the folder.
+    void found(Deferred entry) {
+        Pending pending = window.get(entry.id());
+        if (pending == null) {
+            defer(entry, Optional.empty());
+        } else {
+            pending.hasMissedCommits |= pending.since == null;
+        }
     }
 
     /// A plan has compared the entries that are not suspended, and those in `left` still differ.
@@ -146,6 +162,7 @@ public final class IncomingChanges {
     void load(Deferred entry) {
         Pending pending = record(entry.id());
         pending.since = entry.since().orElse(null);
+        pending.hasMissedCommits |= pending.since == null;
         pending.range = pending.range != null
                 ? pending.range
                 : new Range(new Revision(entry.logIndex(), 0), entry.position().revision(), 0);
@@ -227,16 +244,16 @@ public final class IncomingChanges {
 
     /// Returns the last log index at which the folder's copy of the entry was up to date; 0 if that is unknown.
     public long indexBefore(EntryId id) {
-        Since first = since(id);
+        Pending entry = window.get(id);
         // A file without a catalog entry uses the id of the root directory as a placeholder.
-        return id.equals(EntryId.ROOT) ? Long.MAX_VALUE : first == null ? 0 : first.logIndex() - 1;
+        return id.equals(EntryId.ROOT) ? Long.MAX_VALUE : entry == null ? 0 : entry.indexBefore();
     }
 
     /// Returns the lowest [#indexBefore] in the window.
     long lowestIndexBefore() {
         long lowest = Long.MAX_VALUE;
         for (Pending entry : window.tailMap(EntryId.ROOT, false).values()) {
-            lowest = Math.min(lowest, entry.since == null ? 0 : entry.since.logIndex() - 1);
+            lowest = Math.min(lowest, entry.indexBefore());
         }
         return lowest;
     }
