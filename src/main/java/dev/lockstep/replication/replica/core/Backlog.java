@@ -155,15 +155,18 @@ public final class Backlog {
     /// Removes a file's catalog entry from reconciliation while this node is proposing a change of the file.
     /// Does nothing if a commit has changed the entry and is not in the folder yet.
     public void proposing(IndexRecord file) {
-        if (incoming.since(file.id()) == null && !isBehindCatalog(file.id())) {
+        if (incoming.since(file.id()) == null && !lacksMissedCommit(file.id())) {
             incoming.finished(file.id());
         }
     }
 
-    /// Returns whether the folder index lacks the current state of an entry. The backlog alone cannot tell, because
-    /// it does not know the commits from before the node started, or those in a Raft snapshot.
-    private boolean isBehindCatalog(EntryId id) {
-        Entry entry = id.equals(EntryId.ROOT) ? null : catalog.entry(id);
+    /// Returns whether the folder lacks a commit that the backlog does not know: one from before the node started,
+    /// or from a Raft snapshot. Only a full comparison finds such entries, so no other entry costs a store read.
+    private boolean lacksMissedCommit(EntryId id) {
+        if (id.equals(EntryId.ROOT) || (isComplete() && !incoming.mayHaveMissedCommits(id))) {
+            return false;
+        }
+        Entry entry = catalog.entry(id);
         if (entry == null) {
             return false;
         }

@@ -242,6 +242,12 @@ public final class IncomingChanges {
         return entry == null ? null : entry.since;
     }
 
+    /// Returns whether the folder may lack commits of the entry that are older than [#since].
+    boolean mayHaveMissedCommits(EntryId id) {
+        Pending entry = window.get(id);
+        return entry != null && entry.hasMissedCommits;
+    }
+
     /// Returns the last log index at which the folder's copy of the entry was up to date; 0 if that is unknown.
     public long indexBefore(EntryId id) {
         Pending entry = window.get(id);
