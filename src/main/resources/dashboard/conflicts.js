@@ -66,7 +66,7 @@ export function changed(changes) {
     if (
         changes.some(
             ({ what, path }) =>
-                what === 'conflict' || path.includes(' (conflict ') || conflicts?.some(one => one.file === path),
+                what === 'conflict' || conflicts?.some(one => one.file === path || one.copy === path),
         )
     )
         readAgain();

@@ -30,6 +30,9 @@ final class ScriptWriter {
     private final int names;
     private final boolean isCalm;
     private final Options options;
+    /// The directory in which the programs work.
+    private RelativePath top = RelativePath.ROOT;
+
     private long nowNanos = 700 * MILLI;
     private int lastToken;
     private int lastSlot;
@@ -143,19 +146,37 @@ final class ScriptWriter {
             // it.
             return write(seed, options.withRescans(true).withHardLinks(false)).withoutRescans();
         }
+        return new ScriptWriter(seed, options).script(seed);
+    }
+
+    /// Returns a script whose programs work in one directory. In every third seed, that directory is renamed.
+    static Script inside(RelativePath directory, long seed, Options options) {
         ScriptWriter writer = new ScriptWriter(seed, options);
-        Setting setting = writer.setting(seed);
-        writer.programs();
-        if (!writer.isCalm) {
-            writer.faults();
+        writer.top = directory;
+        writer.new Steps(1).then(new UserStep.MakeDirectories(directory));
+        writer.nowNanos += SECOND;
+        Script script = writer.script(seed);
+        if (seed % 3 != 0) {
+            return script;
+        }
+        UserStep rename = new UserStep.Rename(directory, RelativePath.of("renamed"), RenameMode.REPLACE);
+        writer.lines.add(new Script.Line(writer.nowNanos, new Happening.Acts(1, rename, 0)));
+        return script.with(writer.lines);
+    }
+
+    private Script script(long seed) {
+        Setting setting = setting(seed);
+        programs();
+        if (!isCalm) {
+            faults();
         }
         if (options.hasPowerLosses()) {
-            new PowerLosses(seed, writer.machines, writer.nowNanos).addTo(writer.lines);
+            new PowerLosses(seed, machines, nowNanos).addTo(lines);
         }
         if (options.hasRules()) {
-            new RuleEdits(seed, writer.machines, writer.nowNanos).addTo(writer.lines);
+            new RuleEdits(seed, machines, nowNanos).addTo(lines);
         }
-        return new Script(setting, writer.lines);
+        return new Script(setting, lines);
     }
 
     /// Returns the script for the seed, extended by programs that add whole directory trees to the folders.
@@ -218,7 +239,7 @@ final class ScriptWriter {
 
     private RelativePath path() {
         int depth = 1 + (random.nextInt(2) == 0 ? random.nextInt(3) : 0);
-        RelativePath path = RelativePath.ROOT;
+        RelativePath path = top;
         for (int i = 0; i < depth; i++) {
             path = path.child(name());
         }

@@ -16,7 +16,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.base.model.naming.AttributeSelection;
-import dev.lockstep.base.model.naming.ConflictMark;
+import dev.lockstep.base.model.naming.ConflictName;
 import dev.lockstep.cluster.catalog.records.CatalogName;
 import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
@@ -273,16 +273,17 @@ public final class Catalog implements AutoCloseable {
         /// Visits the conflict copies of a file or symlink. The result can include extra copies: for `a.txt`,
         /// this also visits the conflict copies of `a.pdf` in the same directory.
         public void forEachConflictCopy(Entry original, Consumer<Entry> action) {
-            Bytes beginning = ConflictMark.beginning(original.name());
-            records.forEach(
-                    Keys.firstChild(original.parent(), beginning),
-                    Keys.afterChildren(original.parent(), beginning),
-                    (_, id) -> {
-                        Entry copy = linked(id);
-                        if (copy.isConflictCopy()) {
-                            action.accept(copy);
-                        }
-                    });
+            for (Bytes beginning : ConflictName.beginnings(original.name())) {
+                records.forEach(
+                        Keys.firstChild(original.parent(), beginning),
+                        Keys.afterChildren(original.parent(), beginning),
+                        (_, id) -> {
+                            Entry copy = linked(id);
+                            if (copy.isConflictCopy()) {
+                                action.accept(copy);
+                            }
+                        });
+            }
         }
 
         public long conflictCopyCount() {

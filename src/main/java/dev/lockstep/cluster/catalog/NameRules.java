@@ -12,7 +12,10 @@ import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Outcome;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.naming.ConflictForm;
+import dev.lockstep.base.model.naming.ConflictName;
 import dev.lockstep.cluster.catalog.records.CatalogName;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.catalog.records.Keys;
 import java.util.ArrayList;
@@ -22,9 +25,9 @@ import java.util.Optional;
 /// The part of [Rules] that deals with names. It resolves the paths in a change against the current tree, and
 /// chooses a conflict name when a name is already in use.
 ///
-/// A conflict name is computed from the wanted name, the proposer, and the content (for a directory, its id). If
-/// that name is also in use, a counter is added. These inputs are the same on every node, so all nodes choose the
-/// same name. No method overwrites an existing entry.
+/// A conflict name is computed from the wanted name, the directories above it, the proposer, and the content (for
+/// a directory, its id). If that name is also in use, a counter is added. These inputs are the same on every node,
+/// so all nodes choose the same name. No method overwrites an existing entry.
 final class NameRules {
     private static final Attributes NEW_DIRECTORY = new Attributes(0755, 0);
     private static final int SYMLINK_MODE = 0777;
@@ -152,7 +155,7 @@ final class NameRules {
     /// content, for example because somebody has edited the earlier copy, it is left alone and the next numbered
     /// name is tried.
     Outcome copy(CatalogName catalogName, Content content, Attributes attributes) {
-        ConflictName names = new ConflictName(catalogName.name(), node, fingerprint(content));
+        ConflictName names = conflictNames(catalogName, fingerprint(content));
         for (long attempt = 1; ; attempt++) {
             CatalogName beside = new CatalogName(catalogName.parent(), names.name(attempt));
             Entry resident = tree.child(beside);
@@ -217,13 +220,22 @@ final class NameRules {
     private CatalogName freeBeside(CatalogName catalogName, Entry entry) {
         Digest fingerprint =
                 entry.content().isDirectory() ? Digest.of(Keys.value(entry.id())) : fingerprint(entry.content());
-        ConflictName names = new ConflictName(catalogName.name(), node, fingerprint);
+        ConflictName names = conflictNames(catalogName, fingerprint);
         for (long attempt = 1; ; attempt++) {
             CatalogName beside = new CatalogName(catalogName.parent(), names.name(attempt));
             if (tree.child(beside) == null) {
                 return beside;
             }
         }
+    }
+
+    private ConflictName conflictNames(CatalogName contested, Digest fingerprint) {
+        ConflictForm.Tree entries =
+                new ConflictForm.Tree(tree::entry, (parent, name) -> tree.child(new CatalogName(parent, name)));
+        ConflictForm form = tree.format() >= CommandCodec.CONFLICT_FORMS
+                ? ConflictForm.of(entries, contested.parent(), contested.name())
+                : ConflictForm.ORDINARY;
+        return new ConflictName(contested.name(), form, node, fingerprint);
     }
 
     private static Digest fingerprint(Content content) {

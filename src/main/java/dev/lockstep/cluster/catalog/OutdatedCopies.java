@@ -6,7 +6,7 @@ import dev.lockstep.base.model.ConflictCause;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.base.model.naming.ConflictMark;
+import dev.lockstep.base.model.naming.ConflictName;
 import java.util.Optional;
 
 /// Finds conflict copies that are redundant because their content is already in the history of the original file.
@@ -58,9 +58,9 @@ public final class OutdatedCopies {
     /// recreated without the flag.
     private static boolean isCopy(Entry copy, RelativePath file) {
         Bytes name = copy.name().bytes();
-        Bytes beginning = ConflictMark.beginning(file.name());
         return copy.isConflictCopy()
-                || (name.size() > beginning.size()
-                        && name.slice(0, beginning.size()).equals(beginning));
+                || ConflictName.beginnings(file.name()).stream()
+                        .anyMatch(beginning -> name.size() > beginning.size()
+                                && name.slice(0, beginning.size()).equals(beginning));
     }
 }

@@ -35,7 +35,7 @@ import java.util.function.Supplier;
 /// winner.
 ///
 /// No conflict discards file content. When a change loses, its content is kept in a conflict copy (an ordinary
-/// entry with a [ConflictName]) or in the history, where the normal retention limits apply. A change is overruled
+/// entry with a conflict name) or in the history, where the normal retention limits apply. A change is overruled
 /// (has no effect) only if it carries no content or is conditional. The sender of a conditional change is told
 /// that nothing happened. In summary:
 ///

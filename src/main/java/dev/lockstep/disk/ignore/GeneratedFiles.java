@@ -4,7 +4,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.base.model.naming.ConflictMark;
+import dev.lockstep.base.model.naming.ConflictName;
 import dev.lockstep.base.model.naming.LockFiles;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -85,7 +85,7 @@ public final class GeneratedFiles {
 
     /// Returns the rule that decides whether a file is generated. A built-in rule has the line number 0.
     public Optional<IgnoreRules.Decision> rule(RelativePath path) {
-        if (path.depth() == 1 && ConflictMark.wanted(path.name()).startsWith(".lockstep")) {
+        if (path.depth() == 1 && ConflictName.wanted(path.name()).startsWith(".lockstep")) {
             return Optional.empty();
         }
         return listed.decide(path, false)

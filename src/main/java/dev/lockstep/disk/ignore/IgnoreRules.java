@@ -6,7 +6,7 @@ import dev.lockstep.base.model.Escaped;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.SavedText;
-import dev.lockstep.base.model.naming.ConflictMark;
+import dev.lockstep.base.model.naming.ConflictName;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.Kind;
@@ -248,7 +248,7 @@ public final class IgnoreRules implements IgnoredPaths {
         Directory above = directory(path.parent());
         return above.ignoring() != null
                 ? above.ignoring()
-                : matching(above.way() + ConflictMark.wanted(path.name()), isDirectory);
+                : matching(above.way() + ConflictName.wanted(path.name()), isDirectory);
     }
 
     private Directory directory(RelativePath path) {
@@ -261,7 +261,7 @@ public final class IgnoreRules implements IgnoredPaths {
         List<Name> names = path.names();
         for (int depth = 0; depth < path.depth() && ignoring == null; depth++) {
             Rule rule =
-                    matching(way.append(ConflictMark.wanted(names.get(depth))).toString(), true);
+                    matching(way.append(ConflictName.wanted(names.get(depth))).toString(), true);
             ignoring = rule != null && rule.ignores() ? rule : null;
             way.append('/');
         }

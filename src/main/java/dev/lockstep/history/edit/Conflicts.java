@@ -1,27 +1,27 @@
 package dev.lockstep.history.edit;
 
-import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryPath;
 import dev.lockstep.base.model.Limits;
-import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
-import dev.lockstep.base.model.naming.ConflictMark;
+import dev.lockstep.base.model.naming.ConflictForm;
+import dev.lockstep.base.model.naming.ConflictName;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.history.query.FolderHistory;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
 /// Lists conflict copies, and resolves each conflict with a single proposal. Thread-safe.
 public final class Conflicts {
+    /// The number of entries that are searched for the original of a copy with a shortened name.
+    private static final int SIMILAR_NAMES_MAX = 100;
+
     private final Catalog catalog;
     private final Edits edits;
 
@@ -67,8 +67,8 @@ public final class Conflicts {
     }
 
     private static Conflict conflict(Catalog.View view, RelativePath path, Entry copy) {
-        RelativePath wanted = wanted(path);
         Optional<Entry> file = original(view, copy);
+        RelativePath wanted = wanted(path, file);
         Optional<HistoryRecord.Signature> by = view.latest(copy).map(HistoryRecord::by);
         Optional<HistoryRecord.Signature> fileBy = file.flatMap(view::latest).map(HistoryRecord::by);
         return new Conflict(
@@ -84,19 +84,25 @@ public final class Conflicts {
                 file.map(entry -> FolderHistory.sizeBytes(entry.content())).orElse(null));
     }
 
-    /// Returns the path of the original file of a conflict copy.
-    private static RelativePath wanted(RelativePath copy) {
-        return copy.parent().child(name(ConflictMark.wanted(copy.name())));
-    }
-
-    private static Name name(String latin) {
-        return new Name(Bytes.wrap(latin.getBytes(StandardCharsets.ISO_8859_1)));
+    /// Returns the path of the original file of a conflict copy, even if that file does not exist.
+    private static RelativePath wanted(RelativePath copy, Optional<Entry> original) {
+        return copy.parent().child(original.map(Entry::name).orElseGet(() -> ConflictName.original(copy.name())));
     }
 
     /// Returns the original entry of a conflict copy, or empty if no other entry has the original name.
     static Optional<Entry> original(Catalog.View view, Entry copy) {
-        return Optional.ofNullable(view.child(copy.parent(), name(ConflictMark.wanted(copy.name()))))
-                .filter(entry -> !entry.id().equals(copy.id()));
+        return Optional.ofNullable(view.child(copy.parent(), ConflictName.original(copy.name())))
+                .filter(entry -> !entry.id().equals(copy.id()))
+                .or(() -> originalOfShortened(view, copy));
+    }
+
+    /// Finds the original of a copy whose name was shortened, unless several entries could be that original.
+    private static Optional<Entry> originalOfShortened(Catalog.View view, Entry copy) {
+        List<Entry> candidates = ConflictName.shortenedStem(copy.name()).stream()
+                .flatMap(stem -> view.children(copy.parent(), stem, SIMILAR_NAMES_MAX).stream())
+                .filter(entry -> !entry.isConflictCopy() && ConflictName.isShortenedFrom(copy.name(), entry.name()))
+                .toList();
+        return candidates.size() == 1 ? Optional.of(candidates.getFirst()) : Optional.empty();
     }
 
     // --- resolving ---
@@ -124,8 +130,8 @@ public final class Conflicts {
                 return new Edits.Intent.Settled(new WriteResult.Stale(request.copy(), found.map(Entry::revision)));
             }
             Entry copy = found.get();
-            RelativePath wanted = wanted(request.copy());
             Optional<Entry> file = original(view, copy);
+            RelativePath wanted = wanted(request.copy(), file);
             if (!file.map(Entry::revision).equals(request.fileRevision())) {
                 return new Edits.Intent.Settled(new WriteResult.Stale(wanted, file.map(Entry::revision)));
             }
@@ -171,19 +177,14 @@ public final class Conflicts {
         }
 
         /// Returns an unused name next to the original file. The name includes the node that proposed the
-        /// conflict copy, as in `notes (web2).txt`.
+        /// conflict copy, as in `notes (web2).txt`. Like the copy's name, it breaks no program.
         private static RelativePath free(Catalog.View view, RelativePath wanted, Entry copy) {
-            ConflictMark.Parts parts = ConflictMark.parts(wanted.name());
+            ConflictForm form =
+                    ConflictForm.of(new ConflictForm.Tree(view::entry, view::child), copy.parent(), wanted.name());
             String node =
                     view.latest(copy).map(line -> line.by().node().value()).orElse("copy");
             for (int count = 1; ; count++) {
-                String mark = " (" + node + (count == 1 ? "" : " " + count) + ")";
-                byte[] stem = parts.stem().getBytes(StandardCharsets.ISO_8859_1);
-                int stemBytesMax =
-                        Name.BYTES_MAX - mark.length() - parts.extension().length();
-                String kept = new String(
-                        Arrays.copyOf(stem, Math.min(stem.length, stemBytesMax)), StandardCharsets.ISO_8859_1);
-                RelativePath path = wanted.parent().child(name(kept + mark + parts.extension()));
+                RelativePath path = wanted.parent().child(ConflictName.kept(wanted.name(), form, node, count));
                 if (view.find(path).isEmpty()) {
                     return path;
                 }

@@ -15,6 +15,8 @@ import dev.lockstep.base.model.Outcome;
 import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.base.model.naming.ConflictForm;
+import dev.lockstep.base.model.naming.ConflictName;
 import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
@@ -184,7 +186,11 @@ public final class Scene {
     /// Returns the name of the conflict copy that results if `node` loses a conflict with this file name and
     /// content.
     public static String conflict(String name, NodeId node, String text) {
-        return new ConflictName(Name.of(name), node, content(text).digest())
+        return new ConflictName(
+                        Name.of(name),
+                        ConflictForm.ORDINARY,
+                        node,
+                        content(text).digest())
                 .name(1)
                 .toString();
     }

@@ -162,6 +162,13 @@ class IgnoreRulesTest {
         assertThat(isIgnored("/build/*", "build (conflict node1 1a2b3c4d)/x")).isTrue();
         assertThat(isIgnored("*conflict*", "a (conflict node1 1a2b3c4d).log")).isFalse();
         assertThat(isIgnored("*conflict*", "a conflict.log")).isTrue();
+        assertThat(isIgnored(".*", "conf.d/.a (conflict node1 1a2b3c4d hidden).conf"))
+                .isFalse();
+        assertThat(isIgnored(".*", "conf.d/.a (conflict node1 1a2b3c4d).conf")).isTrue();
+        assertThat(isIgnored("a.conf", "conf.d/.a (conflict node1 1a2b3c4d hidden).conf"))
+                .isTrue();
+        assertThat(isIgnored("*.*", "repo/refs/heads/main.conflict-node1-1a2b3c4d"))
+                .isFalse();
     }
 
     @Test

@@ -9,7 +9,6 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryPath;
-import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.Outcome;
@@ -30,6 +29,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Uses a single node that applies each proposal immediately. Background tasks run only when a test calls `work`.
 final class EqualCopiesTest {
@@ -89,8 +90,8 @@ final class EqualCopiesTest {
                 new Attributes(0644, 0));
     }
 
-    private static EntryPath entryPath(String name) {
-        return new EntryPath(List.of(), Name.of(name));
+    private static EntryPath entryPath(String path) {
+        return EntryPath.byNames(RelativePath.of(path));
     }
 
     /// Simulates another node that creates the same path concurrently, and returns the path of the conflict copy.
@@ -263,5 +264,19 @@ final class EqualCopiesTest {
         edit("f", "one");
         edit("f", "two");
         assertThat(tasks).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"conf.d/shop.conf", "conf.d/.shop.conf", "app.git/refs/heads/main"})
+    void identicalCopyIsDeletedWhateverTheFormOfItsName(String path) {
+        edit(path, "one");
+        String copy = conflict(path, "two");
+        work();
+        assertThat(find(copy)).isPresent();
+
+        edit(path, "two");
+        work();
+
+        assertThat(find(copy)).isEmpty();
     }
 }

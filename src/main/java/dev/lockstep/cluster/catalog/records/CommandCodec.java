@@ -89,6 +89,9 @@ public final class CommandCodec {
     /// The first log format that supports [Command.RaiseFormat].
     private static final int RAISING = 8;
 
+    /// The first log format in which the name of a conflict copy depends on its directory.
+    public static final int CONFLICT_FORMS = 8;
+
     private static final int BY_NUMBER = 1;
 
     private static final int IS_UNDONE = 8;
