@@ -69,6 +69,19 @@ final class SetUpIT {
     }
 
     @Test
+    void joinCopiesThePermissionsOfTheTopDirectoryAndStatusReportsALaterDifference() throws Exception {
+        one.shell("install -d -o games -g www-data -m 2750 shared");
+        one.start(init(one));
+        two.join(one.invite());
+        assertThat(two.shell("stat -c '%U:%G %a' shared").strip()).isEqualTo("games:www-data 2750");
+
+        two.shell("chmod o+rx shared");
+        String finding = "more open on server2 than on server1";
+        Await.byCommand(finding, Duration.ofMinutes(1), () -> one.done("status").contains(finding));
+        assertThat(two.run("doctor").output()).contains(finding, "[folder-more-open]");
+    }
+
+    @Test
     void printedJoinCommandKeepsTheRoleOfAReplacedReadOnlyNode() throws Exception {
         one.start(init(one));
         two.start(two.joining(one.invite(), "--reader", "--writes"));

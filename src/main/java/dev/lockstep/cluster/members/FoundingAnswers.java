@@ -24,6 +24,7 @@ public final class FoundingAnswers implements PeerCalls.Service {
 
     private final Peers given;
     private final LocalStore own;
+    private final FolderTop top;
     private volatile @Nullable MemberView cluster;
 
     /// The member list of the running node.
@@ -34,9 +35,10 @@ public final class FoundingAnswers implements PeerCalls.Service {
         Set<StoreId> lostStores(NodeId node);
     }
 
-    public FoundingAnswers(Peers given, LocalStore own) {
+    public FoundingAnswers(Peers given, LocalStore own, FolderTop top) {
         this.given = given;
         this.own = own;
+        this.top = top;
     }
 
     public void running(MemberView view) {
@@ -69,7 +71,8 @@ public final class FoundingAnswers implements PeerCalls.Service {
         Optional<Identity> mine = own.identity();
         if (mine.isEmpty()) {
             Membership membership = own.marker().isEmpty() ? Membership.BLANK : Membership.MARKED;
-            return new PeerHello(own.id(), given.toString(), membership, Optional.empty(), List.of(), 0, false);
+            return new PeerHello(
+                    own.id(), given.toString(), membership, Optional.empty(), List.of(), 0, false, top.introduce());
         }
         Optional<UUID> id = Optional.of(mine.get().cluster());
         List<Member> current = view == null ? List.of() : view.list();
@@ -81,7 +84,8 @@ public final class FoundingAnswers implements PeerCalls.Service {
                     id,
                     mine.get().members(),
                     0,
-                    false);
+                    false,
+                    top.introduce());
         }
         NodeId asking = new NodeId(words[0]);
         StoreId store = new StoreId(words[1]);
@@ -89,6 +93,7 @@ public final class FoundingAnswers implements PeerCalls.Service {
         boolean isMember = current.stream().anyMatch(member -> member.node().equals(asking));
         boolean isReplaced = lost.contains(store);
         int lostBefore = isReplaced || isMember ? 0 : lost.size();
-        return new PeerHello(own.id(), given.toString(), Membership.RUNNING, id, current, lostBefore, isReplaced);
+        return new PeerHello(
+                own.id(), given.toString(), Membership.RUNNING, id, current, lostBefore, isReplaced, top.introduce());
     }
 }

@@ -72,15 +72,29 @@ public final class JoinAnswers implements PeerCalls.Service {
     private final FolderRoot folder;
     private final PeerCalls calls;
     private final InstantSource clock;
+    private final Tops tops;
+
+    /// Describes the top directories from which a new node takes its permissions, see [FolderTop#adopt].
+    @FunctionalInterface
+    public interface Tops {
+        List<Wire.Top> describe() throws InterruptedException;
+    }
 
     public JoinAnswers(
-            UUID cluster, Members members, Catalog catalog, FolderRoot folder, PeerCalls calls, InstantSource clock) {
+            UUID cluster,
+            Members members,
+            Catalog catalog,
+            FolderRoot folder,
+            PeerCalls calls,
+            InstantSource clock,
+            Tops tops) {
         this.cluster = cluster;
         this.members = members;
         this.catalog = catalog;
         this.folder = folder;
         this.calls = calls;
         this.clock = clock;
+        this.tops = tops;
     }
 
     @Override
@@ -184,6 +198,7 @@ public final class JoinAnswers implements PeerCalls.Service {
                 request.getIsAddressGuessed()
                         ? caller.host()
                         : newcomer.address().host());
+        List<Wire.Top> described = tops.describe();
         members.decide(new Command.Admit(secret, node, store));
         if (!members.isAdmitted(newcomer)) {
             throw new Refused(
@@ -194,6 +209,7 @@ public final class JoinAnswers implements PeerCalls.Service {
                 .addAllMembers(MemberCodec.encode(members.list()))
                 .setLostStores(members.lostStores(node).size())
                 .setAddress(reached.toString())
+                .addAllTops(described)
                 .build();
     }
 

@@ -3,6 +3,7 @@ package dev.lockstep.cluster.members;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.StoreId;
+import dev.lockstep.base.wire.Wire;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.UUID;
 /// @param lostStores the number of state directories that the asking node has lost, or 0 if that node is not
 ///     permitted to rejoin with a new state directory
 /// @param isReplaced whether the asking node's state directory was removed from the cluster
+/// @param top the top directory of the answering node's folder; empty in version 1.2
 public record PeerHello(
         StoreId store,
         String peers,
@@ -26,9 +28,11 @@ public record PeerHello(
         Optional<UUID> cluster,
         List<Member> members,
         int lostStores,
-        boolean isReplaced) {
+        boolean isReplaced,
+        Optional<Wire.Top> top) {
     private static final String MAY_JOIN = "may-join=";
     private static final String REPLACED = "replaced";
+    private static final String TOP = "top=";
 
     public PeerHello {
         members = List.copyOf(members);
@@ -66,7 +70,8 @@ public record PeerHello(
     /// member.
     String encode() {
         String words = store + " " + membership + " " + peers + (mayJoin() ? " " + MAY_JOIN + lostStores : "")
-                + (isReplaced ? " " + REPLACED : "") + "\n";
+                + (isReplaced ? " " + REPLACED : "")
+                + top.map(one -> " " + TOP + TopCodec.word(one)).orElse("") + "\n";
         return cluster.isEmpty() ? words : words + Identity.encode(cluster.get(), members);
     }
 
@@ -86,10 +91,19 @@ public record PeerHello(
                     isMember ? Optional.of(Identity.cluster(text)) : Optional.empty(),
                     Identity.members(text),
                     lostStores(words),
-                    words.contains(REPLACED));
+                    words.contains(REPLACED),
+                    top(words));
         } catch (IllegalArgumentException malformed) {
             throw new IOException("malformed answer to an identity request: " + first, malformed);
         }
+    }
+
+    private static Optional<Wire.Top> top(List<String> words) {
+        return words.stream()
+                .skip(3)
+                .filter(word -> word.startsWith(TOP))
+                .map(word -> TopCodec.parse(word.substring(TOP.length())))
+                .findFirst();
     }
 
     private static int lostStores(List<String> words) {

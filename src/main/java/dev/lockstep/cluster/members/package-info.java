@@ -4,7 +4,7 @@
 /// membership changes, and calls to the other members.
 ///
 /// May use `catalog`, `catalog.records`, `consensus`, `consensus.ratis`, `consensus.transport`, `folder`,
-/// `folder.metadata`, `ignore`, `linux`, `state` and `wire`.
+/// `folder.metadata`, `ignore`, `linux`, `owners`, `state` and `wire`.
 @NullMarked
 package dev.lockstep.cluster.members;
 

@@ -25,6 +25,11 @@ public record Machine(Path proc, String fileNameEncoding) {
         return new Machine(Path.of("/proc"), System.getProperty("sun.jnu.encoding", "unknown"));
     }
 
+    /// Returns the id of the user that runs this process.
+    public int user() throws IOException {
+        return (int) Files.getAttribute(proc.resolve("self"), "unix:uid");
+    }
+
     /// Identifies a directory on this machine.
     ///
     /// @param device the device number of the directory's file system, which may change at a reboot

@@ -22,13 +22,16 @@ public final class StateDirectory implements AutoCloseable {
     private final DurableFiles files;
     private final DirectoryLock stateLock;
     private final DirectoryLock folderLock;
+    private final boolean isFolderNew;
     private volatile int raisedFormat;
 
-    private StateDirectory(Path path, DurableFiles files, DirectoryLock stateLock, DirectoryLock folderLock) {
+    private StateDirectory(
+            Path path, DurableFiles files, DirectoryLock stateLock, DirectoryLock folderLock, boolean isFolderNew) {
         this.path = path;
         this.files = files;
         this.stateLock = stateLock;
         this.folderLock = folderLock;
+        this.isFolderNew = isFolderNew;
     }
 
     /// Thrown if another node is using the state directory or the folder.
@@ -69,7 +72,7 @@ public final class StateDirectory implements AutoCloseable {
             Files.setPosixFilePermissions(home.state(), PosixFilePermissions.fromString("rwx------"));
             DirectoryLock folderLock =
                     lock(home.folder(), machine, "folder", ": give each node its own folder with --folder");
-            StateDirectory opened = new StateDirectory(home.state(), files, stateLock, folderLock);
+            StateDirectory opened = new StateDirectory(home.state(), files, stateLock, folderLock, !isFolderThere);
             opened.prepare();
             StateFormat.raise(files, home.state(), StateFormat.OLDEST_WRITTEN);
             return opened;
@@ -127,6 +130,11 @@ public final class StateDirectory implements AutoCloseable {
     /// folder.
     public static boolean hasRun(Path state) {
         return Files.exists(state.resolve(INCARNATION));
+    }
+
+    /// Whether [#open] has created the folder.
+    public boolean isFolderNew() {
+        return isFolderNew;
     }
 
     public Path part(String name) {

@@ -66,6 +66,8 @@ record Agreement(
                 port,
                 run.config().state(),
                 InstantSource.system());
+        PeerQuestions servers = new PeerQuestions(self, port, members::servers, members::all);
+        endpoint.top().describeByNumber(() -> run.config().asksForOwnerNumbers() || catalog.hasOwnerNumbers());
         KnownMembers known = new KnownMembers(endpoint.identity(), consensus, port);
         port.trust(known);
         port.serve(
@@ -76,7 +78,8 @@ record Agreement(
                         catalog,
                         storage.folder(),
                         port,
-                        InstantSource.system()));
+                        InstantSource.system(),
+                        () -> endpoint.top().describeWith(servers)));
         port.serve("cluster.", (caller, method, request) -> switch (method) {
             case KnownMembers.LIST -> known.list();
             case MemberAddresses.EXCHANGE -> endpoint.addresses().exchange(caller, request, port);
@@ -88,7 +91,7 @@ record Agreement(
                 progress,
                 comparison,
                 members,
-                new PeerQuestions(self, port, members::servers, members::all),
+                servers,
                 new PeerQuestions(self, port, members::list, members::all));
     }
 

@@ -3,12 +3,14 @@ package dev.lockstep.interfaces.node;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
 import dev.lockstep.cluster.link.NetworkLinks;
+import dev.lockstep.cluster.members.FolderTop;
 import dev.lockstep.cluster.members.FoundingAnswers;
 import dev.lockstep.cluster.members.Identity;
 import dev.lockstep.cluster.members.LocalStore;
 import dev.lockstep.cluster.members.MemberAddresses;
 import dev.lockstep.cluster.members.setup.Founding;
 import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.disk.state.Machine;
 import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.interfaces.node.config.NodeConfig;
 import java.io.IOException;
@@ -21,7 +23,8 @@ record Endpoint(
         PeerPort port,
         MemberAddresses addresses,
         NetworkLinks lines,
-        FoundingAnswers answers) {
+        FoundingAnswers answers,
+        FolderTop top) {
 
     /// Opens the peer port. If the cluster has not been founded yet, waits indefinitely for the other founding
     /// nodes.
@@ -35,15 +38,19 @@ record Endpoint(
         PeerPort port =
                 run.life().add(new PeerPort(self, config.bound(), own.key().orElse(null), addresses.book(), lines));
         addresses.requireNoOriginal(self, port);
-        FoundingAnswers answers = new FoundingAnswers(config.peers(), own);
-        Identity identity = config.hasKeys() ? own.member() : found(run, port, answers);
-        return new Endpoint(self, identity, port, addresses, lines, answers);
+        FolderTop top = new FolderTop(
+                config.home(), run.directory().isFolderNew(), Machine.real().user(), run.life()::tell);
+        top.describeByNumber(config::asksForOwnerNumbers);
+        FoundingAnswers answers = new FoundingAnswers(config.peers(), own, top);
+        Identity identity = config.hasKeys() ? own.member() : found(run, port, answers, top);
+        return new Endpoint(self, identity, port, addresses, lines, answers, top);
     }
 
-    private static Identity found(ThisRun run, PeerPort port, FoundingAnswers answers)
+    private static Identity found(ThisRun run, PeerPort port, FoundingAnswers answers, FolderTop top)
             throws StartRefused, IOException, InterruptedException {
         port.serve(FoundingAnswers.PREFIX, answers);
         port.listen();
-        return new Founding(run.config().home(), run.config().peers(), run.own(), port, run.life()::tell).identify();
+        return new Founding(run.config().home(), run.config().peers(), run.own(), port, top, run.life()::tell)
+                .identify();
     }
 }

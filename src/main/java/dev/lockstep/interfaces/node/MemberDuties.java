@@ -73,10 +73,14 @@ final class MemberDuties {
         if (endpoint.identity().isJoiner() || agreement.members().isReader(self.node())) {
             life.paced("promotion", promotion::round);
         }
+        life.paced("top-directory", endpoint.top()::correct);
         life.paced("format", agreement.members().formatRaise()::round);
         life.paced("renewal", () -> agreement.members().renewal().round(holders));
         life.paced(
-                "seat", seat(new BootstrapAnswers(self, endpoint.identity(), agreement.members(), holders), promotion));
+                "seat",
+                seat(
+                        new BootstrapAnswers(self, endpoint.identity(), agreement.members(), holders, endpoint.top()),
+                        promotion));
         ListedMachines listed = new ListedMachines(
                 self,
                 endpoint.identity().cluster(),

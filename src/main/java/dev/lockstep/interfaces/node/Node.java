@@ -11,6 +11,7 @@ import dev.lockstep.cluster.consensus.Consensus;
 import dev.lockstep.cluster.consensus.ConsensusStatus;
 import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.consensus.RemovedFromCluster;
+import dev.lockstep.cluster.members.FolderTop;
 import dev.lockstep.cluster.members.Members;
 import dev.lockstep.cluster.members.OptionAgreement;
 import dev.lockstep.cluster.members.PeerQuestions;
@@ -316,6 +317,10 @@ public final class Node implements AutoCloseable {
 
     public void announceApi(Address api) throws IOException {
         run.directory().announceApi(api.toString());
+    }
+
+    public FolderTop top() {
+        return endpoint.top();
     }
 
     public FolderAccess folderAccess() {

@@ -34,6 +34,7 @@ final class ClusterFindings {
         all.availability();
         all.redundancy();
         all.files();
+        all.found.addAll(TopFindings.of(all.facts));
         facts.those(MemberFacts::isAnswering).forEach(member -> all.found.addAll(MemberFindings.of(member, facts)));
         all.found.sort(Comparator.comparing((FindingDraft one) -> one.severity)
                 .reversed()

@@ -132,8 +132,9 @@ public final class ClusterOverview implements AutoCloseable {
     }
 
     private Wire.NodeReport ownReport(NodeStatus status) {
-        return OwnReport.of(status, failingHooks()).toBuilder()
-                .mergeFrom(watch.report())
+        Wire.NodeReport.Builder report = OwnReport.of(status, failingHooks()).toBuilder();
+        node.top().describe().ifPresent(report::setTop);
+        return report.mergeFrom(watch.report())
                 .setFetchedBytes(node.lines().fetchedBytes())
                 .setIsCallingInVain(node.lines().hasRecentCallTimeout())
                 .build();

@@ -3,7 +3,7 @@
 /// member, and the events for the dashboard.
 ///
 /// May use `catalog`, `catalog.records`, `consensus`,  `members`, `node`,  `node.status`,
-/// `verify` and `wire`.
+/// `owners`, `verify` and `wire`.
 @NullMarked
 package dev.lockstep.interfaces.overview;
 

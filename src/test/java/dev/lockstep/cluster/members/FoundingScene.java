@@ -10,6 +10,7 @@ import dev.lockstep.cluster.consensus.PeerCalls.Caller;
 import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import dev.lockstep.cluster.members.setup.Founding;
 import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.disk.state.Machine;
 import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.disk.state.StateDirectory;
 import dev.lockstep.interfaces.node.config.NodeConfig;
@@ -112,9 +113,10 @@ public final class FoundingScene {
             Files.createDirectories(config.folder());
             Files.createDirectories(config.state().resolve("staged"));
             LocalStore opened = LocalStore.open(config.home(), new KillableFiles());
-            Founding made =
-                    new Founding(config.home(), config.peers(), opened, new Wire(FoundingScene.this, this), told::add);
-            answers = new FoundingAnswers(config.peers(), opened);
+            FolderTop top = new FolderTop(config.home(), false, Machine.real().user(), told::add);
+            Founding made = new Founding(
+                    config.home(), config.peers(), opened, new Wire(FoundingScene.this, this), top, told::add);
+            answers = new FoundingAnswers(config.peers(), opened, top);
             founding = made;
             return made;
         }

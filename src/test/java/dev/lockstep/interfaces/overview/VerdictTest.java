@@ -154,6 +154,25 @@ final class VerdictTest {
         }
     }
 
+    private static Object anyMessage(FieldDescriptor field, int number) {
+        return switch (field.getName()) {
+            case "reach" ->
+                Wire.NodeReport.Reach.newBuilder()
+                        .setCompleteSince(number)
+                        .setPrunedEarlyBy(number > 0 ? "disk" : "")
+                        .build();
+            case "top" ->
+                Wire.Top.newBuilder()
+                        .setLists(number > 0 ? "u::rwx,g::rx,o::rx" : "")
+                        .build();
+            default ->
+                Wire.NodeReport.CatchingUp.newBuilder()
+                        .setFilesTotal(number)
+                        .setSecondsLeft(number - 1)
+                        .build();
+        };
+    }
+
     private void addAnyMember(String node, Random random) {
         Wire.NodeReport.Builder report = report();
         for (FieldDescriptor field : Wire.NodeReport.getDescriptor().getFields()) {
@@ -165,16 +184,7 @@ final class VerdictTest {
                             case INT -> Integer.valueOf(number);
                             case LONG -> Long.valueOf(number);
                             case BOOLEAN -> Boolean.valueOf(number > 0);
-                            case MESSAGE ->
-                                field.getName().equals("reach")
-                                        ? Wire.NodeReport.Reach.newBuilder()
-                                                .setCompleteSince(number)
-                                                .setPrunedEarlyBy(number > 0 ? "disk" : "")
-                                                .build()
-                                        : Wire.NodeReport.CatchingUp.newBuilder()
-                                                .setFilesTotal(number)
-                                                .setSecondsLeft(number - 1)
-                                                .build();
+                            case MESSAGE -> anyMessage(field, number);
                             default -> number > 0 ? "text" : "";
                         });
             }
@@ -637,6 +647,20 @@ final class VerdictTest {
         assertThat(verdict.title()).isEqualTo("At least 17 changes are pending. No action is needed.");
         assertThat(verdict.text()).startsWith("web3 has not finished scanning.");
         assertThat(verdict.total()).isNull();
+    }
+
+    @Test
+    void moreOpenTopDirectoryIsAFindingBesideAMemberOfAnOlderVersion() {
+        Wire.Top.Builder top = Wire.Top.newBuilder().setOwner("root").setGroup("root");
+        member("web1", Speed.NONE, report -> report.setTop(top.setLists("u::rwx,g::-,o::-")));
+        well("web2");
+        member("web3", Speed.NONE, report -> report.setTop(top.setLists("u::rwx,g::rx,o::rx")));
+
+        assertThat(ClusterFindings.of(facts())).singleElement().satisfies(found -> {
+            assertThat(found.code).isEqualTo(FindingCode.FOLDER_MORE_OPEN);
+            assertThat(found.node).isEqualTo("web3");
+            assertThat(found.text).contains("root:root 755 on web3", "root:root 700 on web1");
+        });
     }
 
     @Test

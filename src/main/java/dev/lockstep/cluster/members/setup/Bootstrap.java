@@ -8,6 +8,7 @@ import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.consensus.MemberCodec;
 import dev.lockstep.cluster.consensus.PeerCalls.Target;
+import dev.lockstep.cluster.members.FolderTop;
 import dev.lockstep.cluster.members.FoundingRecord;
 import dev.lockstep.cluster.members.Identity;
 import dev.lockstep.cluster.members.Invitation;
@@ -49,6 +50,7 @@ public final class Bootstrap {
     private final Optional<UUID> markedFor;
     private final Listed listed;
     private final SecretCalls calls;
+    private final FolderTop top;
 
     /// The number of founding records that this machine has accepted. Guarded by `this`.
     private long recordsTaken;
@@ -85,12 +87,13 @@ public final class Bootstrap {
     private record Answer(Target from, Member member, Wire.Introduction told) {}
 
     /// @param markedFor the cluster that the folder's marker names, if the node has lost its state directory
-    Bootstrap(Member self, LocalStore own, Optional<UUID> markedFor, Listed listed, SecretCalls calls) {
+    Bootstrap(Member self, LocalStore own, Optional<UUID> markedFor, Listed listed, SecretCalls calls, FolderTop top) {
         this.self = self;
         this.own = own;
         this.markedFor = markedFor;
         this.listed = listed;
         this.calls = calls;
+        this.top = top;
     }
 
     // --- querying the listed machines ---
@@ -125,7 +128,7 @@ public final class Bootstrap {
         List<Answer> members =
                 all.stream().filter(one -> !one.told().getCluster().isEmpty()).toList();
         if (!members.isEmpty()) {
-            return enter(members, recordsBefore);
+            return enter(members, tops(all), recordsBefore);
         }
         if (listed.isJoinOnly()) {
             silent.addFirst("waiting for a member among " + listed.text());
@@ -142,7 +145,16 @@ public final class Bootstrap {
         Optional<String> obstacle = obstacle(all);
         return obstacle.isPresent()
                 ? new Progress.Waiting(obstacle.get())
-                : found(all.subList(0, VoterSlots.VOTERS), recordsBefore);
+                : found(all.subList(0, VoterSlots.VOTERS), tops(all), recordsBefore);
+    }
+
+    /// Returns the top directories of the other machines.
+    private List<Wire.Top> tops(List<Answer> all) {
+        return all.stream()
+                .filter(one ->
+                        !one.member().store().equals(self.store()) && one.told().hasTop())
+                .map(one -> one.told().getTop())
+                .toList();
     }
 
     private Answer meet(Address address) throws IOException, InterruptedException {
@@ -157,7 +169,7 @@ public final class Bootstrap {
 
     // --- joining an existing cluster ---
 
-    private Progress enter(List<Answer> members, long recordsBefore)
+    private Progress enter(List<Answer> members, List<Wire.Top> tops, long recordsBefore)
             throws IOException, StartRefused, InterruptedException {
         UUID cluster = UUID.fromString(members.getFirst().told().getCluster());
         for (Answer other : members) {
@@ -173,7 +185,7 @@ public final class Bootstrap {
         for (Answer member : members) {
             List<Member> founders = MemberCodec.decode(member.told().getFoundersList());
             if (founders.stream().anyMatch(one -> one.store().equals(self.store()))) {
-                return become(new FoundingRecord(cluster, 1, founders), recordsBefore);
+                return become(new FoundingRecord(cluster, 1, founders), tops, recordsBefore);
             }
         }
         return invitation(members);
@@ -224,7 +236,8 @@ public final class Bootstrap {
                 .filter(_ -> all.size() < VoterSlots.VOTERS);
     }
 
-    private Progress found(List<Answer> founders, long recordsBefore) throws IOException, InterruptedException {
+    private Progress found(List<Answer> founders, List<Wire.Top> tops, long recordsBefore)
+            throws IOException, InterruptedException {
         Member author = founders.getFirst().member();
         if (!author.equals(self)) {
             return new Progress.Waiting("waiting for " + author.node() + " to found the cluster");
@@ -241,14 +254,16 @@ public final class Bootstrap {
                 return new Progress.Waiting("waiting to found the cluster: " + refused.getMessage());
             }
         }
-        return become(record, recordsBefore);
+        return become(record, tops, recordsBefore);
     }
 
-    private synchronized Progress become(FoundingRecord record, long recordsBefore) throws IOException {
+    private synchronized Progress become(FoundingRecord record, List<Wire.Top> tops, long recordsBefore)
+            throws IOException {
         if (recordsTaken != recordsBefore) {
             return new Progress.Waiting("founding the cluster");
         }
         own.take(record, record.peers());
+        top.agreeWith(tops);
         own.become(new Identity(record.cluster(), record.member(self.store()).orElseThrow(), record.members(), 0));
         return new Progress.Founded();
     }
@@ -275,21 +290,27 @@ public final class Bootstrap {
     }
 
     private Wire.Introduction introduction() {
-        return own.identity()
-                .map(member -> introduction(self, member))
-                .orElseGet(() -> Wire.Introduction.newBuilder()
-                        .setSelf(MemberCodec.encode(self))
-                        .setListed(listed.introduced())
-                        .setWasMember(markedFor.isPresent())
-                        .build());
+        Optional<Identity> member = own.identity();
+        if (member.isPresent()) {
+            return introduction(self, member.get(), top);
+        }
+        return introducing(self, top)
+                .setListed(listed.introduced())
+                .setWasMember(markedFor.isPresent())
+                .build();
     }
 
     /// Returns the message with which an existing member describes itself and its cluster to other machines.
-    static Wire.Introduction introduction(Member self, Identity identity) {
-        return Wire.Introduction.newBuilder()
-                .setSelf(MemberCodec.encode(self))
+    static Wire.Introduction introduction(Member self, Identity identity, FolderTop top) {
+        return introducing(self, top)
                 .setCluster(identity.cluster().toString())
                 .addAllFounders(MemberCodec.encode(identity.isJoiner() ? List.of() : identity.members()))
                 .build();
+    }
+
+    private static Wire.Introduction.Builder introducing(Member self, FolderTop top) {
+        Wire.Introduction.Builder told = Wire.Introduction.newBuilder().setSelf(MemberCodec.encode(self));
+        top.introduce().ifPresent(told::setTop);
+        return told;
     }
 }

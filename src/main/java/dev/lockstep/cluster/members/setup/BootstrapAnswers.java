@@ -8,6 +8,7 @@ import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.consensus.MemberCodec;
 import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.members.Departure;
+import dev.lockstep.cluster.members.FolderTop;
 import dev.lockstep.cluster.members.Identity;
 import dev.lockstep.cluster.members.Members;
 import java.io.IOException;
@@ -22,13 +23,15 @@ public final class BootstrapAnswers {
     private final Identity identity;
     private final Members members;
     private final Departure.Survey survey;
+    private final FolderTop top;
 
     /// @param self this member, with its current address
-    public BootstrapAnswers(Member self, Identity identity, Members members, Departure.Survey survey) {
+    public BootstrapAnswers(Member self, Identity identity, Members members, Departure.Survey survey, FolderTop top) {
         this.self = self;
         this.identity = identity;
         this.members = members;
         this.survey = survey;
+        this.top = top;
     }
 
     public PeerCalls.Service service(Optional<Secret> secret, PeerCalls calls) {
@@ -41,7 +44,7 @@ public final class BootstrapAnswers {
 
     private Bytes answer(StoreId caller, String method, Bytes request) throws IOException, InterruptedException {
         return switch (method) {
-            case SecretCalls.MEET -> Messages.encode(Bootstrap.introduction(self, identity));
+            case SecretCalls.MEET -> Messages.encode(Bootstrap.introduction(self, identity, top));
             case SecretCalls.INVITE -> {
                 members.vacate(MemberCodec.decode(Messages.decode(Wire.Member.parser(), request)), survey);
                 yield Bytes.utf8(members.invitation().toString());

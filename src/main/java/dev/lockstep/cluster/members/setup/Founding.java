@@ -5,9 +5,11 @@ import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.consensus.PeerCalls;
 import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import dev.lockstep.cluster.members.FolderMarker;
+import dev.lockstep.cluster.members.FolderTop;
 import dev.lockstep.cluster.members.FoundingAnswers;
 import dev.lockstep.cluster.members.FoundingRecord;
 import dev.lockstep.cluster.members.Identity;
@@ -48,15 +50,17 @@ public final class Founding {
     private final Peers given;
     private final LocalStore own;
     private final PeerCalls calls;
+    private final FolderTop top;
     private final Consumer<String> tell;
     private String lastTold = "";
 
     /// @param tell prints a line on the terminal
-    public Founding(NodeHome home, Peers given, LocalStore own, PeerCalls calls, Consumer<String> tell) {
+    public Founding(NodeHome home, Peers given, LocalStore own, PeerCalls calls, FolderTop top, Consumer<String> tell) {
         this.home = home;
         this.given = given;
         this.own = own;
         this.calls = calls;
+        this.top = top;
         this.tell = tell;
     }
 
@@ -89,7 +93,18 @@ public final class Founding {
         if (member.isEmpty() && peers.values().stream().noneMatch(PeerHello::isFounded)) {
             member = own.marker().isPresent() ? waitForCluster(own.marker().get(), peers) : found(peers);
         }
-        return member.isPresent() ? Optional.of(own.become(member.get())) : Optional.empty();
+        return member.isPresent() ? Optional.of(become(member.get(), peers)) : Optional.empty();
+    }
+
+    private Identity become(Identity member, Map<NodeId, PeerHello> peers) throws IOException {
+        List<Wire.Top> tops =
+                peers.values().stream().flatMap(peer -> peer.top().stream()).toList();
+        if (member.isJoiner()) {
+            top.adopt(tops);
+        } else {
+            top.agreeWith(tops);
+        }
+        return own.become(member);
     }
 
     // --- querying the peers ---

@@ -18,6 +18,7 @@ import dev.lockstep.cluster.consensus.PeerCalls.Target;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
 import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.cluster.members.FolderMarker;
+import dev.lockstep.cluster.members.FolderTop;
 import dev.lockstep.cluster.members.FoundingRecord;
 import dev.lockstep.cluster.members.Identity;
 import dev.lockstep.cluster.members.Invitation;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /// Makes a node on this machine a member of a cluster, either by founding a new cluster or by joining the cluster
@@ -51,7 +53,8 @@ import java.util.function.LongConsumer;
 ///    for an hour.
 /// 2. [Invited#plan] compares the folder with the catalog, without changing anything.
 /// 3. [JoinAnswers] checks the token, the node name and the log format, and tests that the new node is reachable.
-///    It then records in the log that the new node's key is admitted.
+///    It then records in the log that the new node's key is admitted. The new node then gives its folder
+///    the cluster's permissions, see [FolderTop].
 /// 4. The node is started as usual. `Promotion` makes the node a learner. Once the node has caught up and written
 ///    all files to its folder, it becomes a voter.
 ///
@@ -128,6 +131,14 @@ public final class Joining implements AutoCloseable {
         return new Member(home.node(), key.store(), address);
     }
 
+    /// Returns the top directory of the folder, for [#search] and [Invited#join].
+    ///
+    /// @param nodeUser the id of the user that will run the node
+    /// @param tell prints a line on the terminal
+    public FolderTop top(int nodeUser, Consumer<String> tell) {
+        return new FolderTop(home, directory.isFolderNew(), nodeUser, tell);
+    }
+
     /// Founds a cluster with this node as its only member.
     public void found() throws IOException {
         JoinTerms.USUAL.write(home);
@@ -157,12 +168,13 @@ public final class Joining implements AutoCloseable {
     /// Starts answering calls from the machines that `--with` lists, and prepares the search for their cluster.
     ///
     /// @param isJoinOnly whether to only join an existing cluster and never found one
-    public Search search(Seeds seeds, Secret secret, boolean isJoinOnly, int expected) throws IOException {
+    public Search search(Seeds seeds, Secret secret, boolean isJoinOnly, int expected, FolderTop top)
+            throws IOException {
         PeerPort port = new PeerPort(self(), bound, key, new AddressBook(), new NetworkLinks(System::nanoTime));
         SecretCalls calls = new SecretCalls(key.store(), secret, port);
         Bootstrap.Listed listed =
                 new Bootstrap.Listed(seeds.toString(), () -> seeds.resolve(address), isJoinOnly, expected);
-        Bootstrap bootstrap = new Bootstrap(self(), own, markedFor, listed, calls);
+        Bootstrap bootstrap = new Bootstrap(self(), own, markedFor, listed, calls, top);
         port.serve(SecretCalls.PREFIX, calls.serving(bootstrap::answer));
         port.listen();
         return new Search(bootstrap, port);
@@ -275,8 +287,10 @@ public final class Joining implements AutoCloseable {
         /// token on the command line, call [#plan] first.
         ///
         /// @param isGuessed whether this node's address was detected automatically instead of being configured
+        /// @param top the top directory, which receives the cluster's permissions
         /// @return the address at which the inviting member reached this node
-        public Address join(JoinTerms terms, boolean isGuessed) throws IOException, InterruptedException {
+        public Address join(JoinTerms terms, boolean isGuessed, FolderTop top)
+                throws IOException, InterruptedException {
             terms.write(home);
             Wire.AdmitRequest request = Wire.AdmitRequest.newBuilder()
                     .setSecret(Messages.share(secret))
@@ -292,6 +306,9 @@ public final class Joining implements AutoCloseable {
             UUID cluster = UUID.fromString(answer.getCluster());
             Address reached = Address.parse(answer.getAddress());
             Member admitted = new Member(home.node(), key.store(), reached);
+            if (!terms.isWitness()) {
+                top.adopt(answer.getTopsList());
+            }
             own.become(new Identity(
                     cluster, admitted, MemberCodec.decode(answer.getMembersList()), answer.getLostStores()));
             return reached;

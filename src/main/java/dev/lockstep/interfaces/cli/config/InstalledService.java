@@ -3,6 +3,7 @@ package dev.lockstep.interfaces.cli.config;
 import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.cluster.members.FolderMarker;
 import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.disk.state.Machine;
 import dev.lockstep.disk.state.ServiceNotifier;
 import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.node.checks.FolderProbe;
@@ -212,18 +213,25 @@ public final class InstalledService {
         tryToRun("systemctl", "restart", UNIT);
     }
 
+    /// Returns the id of the user that will run the node of a configuration file.
+    public static int nodeUser(Path config) throws IOException, InterruptedException {
+        return runs(config)
+                ? Integer.parseUnsignedInt(run("id", "--user", "--", user()))
+                : Machine.real().user();
+    }
+
+    private static String user() throws IOException, InterruptedException {
+        String user = run("systemctl", "show", "--property=User", "--value", UNIT);
+        return user.isEmpty() ? "root" : user;
+    }
+
     /// Changes the owner of the state directory and the folder's marker to the service user, because this process
     /// created them as root.
     public static void own(NodeConfig config) throws IOException, InterruptedException {
-        String user = run("systemctl", "show", "--property=User", "--value", UNIT);
+        String user = user();
         for (Path written : List.of(config.state(), config.folder().resolve(FolderMarker.NAME))) {
             if (Files.exists(written, LinkOption.NOFOLLOW_LINKS)) {
-                run(
-                        "chown",
-                        "--recursive",
-                        "--no-dereference",
-                        (user.isEmpty() ? "root" : user) + ":",
-                        written.toString());
+                run("chown", "--recursive", "--no-dereference", user + ":", written.toString());
             }
         }
     }

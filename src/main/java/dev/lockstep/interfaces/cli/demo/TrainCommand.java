@@ -11,6 +11,7 @@ import dev.lockstep.cluster.members.Peers;
 import dev.lockstep.cluster.members.setup.Joining;
 import dev.lockstep.disk.state.DurableFiles;
 import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.disk.state.Machine;
 import dev.lockstep.disk.state.NodeHome;
 import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.interfaces.api.ApiServer;
@@ -19,6 +20,7 @@ import dev.lockstep.interfaces.cli.config.ConfigFile;
 import dev.lockstep.interfaces.cli.config.SettingsTable;
 import dev.lockstep.interfaces.cli.server.NodeRun;
 import dev.lockstep.interfaces.cli.text.ExitCode;
+import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.node.Node;
 import dev.lockstep.interfaces.node.config.NodeConfig;
 import dev.lockstep.interfaces.node.config.Tuning;
@@ -116,7 +118,8 @@ public final class TrainCommand implements Callable<Integer> {
         try (Joining joining = new Joining(second.home(), second.address(), second.bound());
                 Joining.Invited invited = joining.ask(first.address(), invitation)) {
             var _ = invited.plan(_ -> {});
-            Address _ = invited.join(JoinTerms.USUAL, false);
+            Address _ = invited.join(
+                    JoinTerms.USUAL, false, joining.top(Machine.real().user(), LogFormat::tell));
         }
         nodes.add(start(second));
         byte[] content = content(0, 5000);

@@ -6,6 +6,7 @@ import dev.lockstep.base.model.Precedence;
 import dev.lockstep.base.model.SavedText;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.base.text.Words;
+import dev.lockstep.cluster.members.FolderTop;
 import dev.lockstep.cluster.members.Identity;
 import dev.lockstep.cluster.members.Invitation;
 import dev.lockstep.cluster.members.JoinTerms;
@@ -211,16 +212,19 @@ public final class JoinCommand implements Callable<Integer> {
             try (Joining.Invited invited = joining.ask(asked, invitation)) {
                 boolean isRight = confirm(invited.plan(JoinCommand::tellCompared), config);
                 Runtime.getRuntime().removeShutdownHook(undo);
-                return isRight ? Optional.of(new Admitted(joining.store(), enter(invited, config))) : Optional.empty();
+                FolderTop top = joining.top(InstalledService.nodeUser(options.file()), LogFormat::tell);
+                return isRight
+                        ? Optional.of(new Admitted(joining.store(), enter(invited, config, top)))
+                        : Optional.empty();
             }
         }
     }
 
     /// Joins the cluster, and returns the configuration with the address at which the cluster reached this node.
-    private NodeConfig enter(Joining.Invited invited, NodeConfig config)
+    private NodeConfig enter(Joining.Invited invited, NodeConfig config, FolderTop top)
             throws StartRefused, IOException, InterruptedException {
         AtomicReference<Address> reached = new AtomicReference<>(config.address());
-        options.keep(config, () -> reached.set(invited.join(terms(), !options.isAddressNamed())));
+        options.keep(config, () -> reached.set(invited.join(terms(), !options.isAddressNamed(), top)));
         NodeConfig found = config.advertising(Objects.requireNonNull(reached.get()));
         if (!found.address().equals(config.address())) {
             boolean _ = options.toKeep(found).write();

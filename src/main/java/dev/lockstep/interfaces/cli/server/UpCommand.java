@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.cli.server;
 
 import dev.lockstep.base.model.Precedence;
+import dev.lockstep.cluster.members.FolderTop;
 import dev.lockstep.cluster.members.Identity;
 import dev.lockstep.cluster.members.JoinTerms;
 import dev.lockstep.cluster.members.OwnAddress;
@@ -13,6 +14,7 @@ import dev.lockstep.cluster.members.setup.Seeds;
 import dev.lockstep.disk.state.ExpectedMounts;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import dev.lockstep.disk.state.StartRefused;
+import dev.lockstep.interfaces.cli.config.InstalledService;
 import dev.lockstep.interfaces.cli.config.NodeOptions;
 import dev.lockstep.interfaces.cli.health.PlaceOffers;
 import dev.lockstep.interfaces.cli.text.Amount;
@@ -124,9 +126,11 @@ public final class UpCommand implements Callable<Integer> {
         OwnAddress.requireOutside(config.address());
         try (Joining joining = new Joining(config.home(), config.address(), config.bound())) {
             options.requireStartable(config);
-            Optional<Bootstrap.Progress.Invited> invited = search(joining, seeds, secret);
-            while (invited.isPresent() && !join(joining, invited.get())) {
-                invited = search(joining, seeds, secret);
+            FolderTop top = joining.top(InstalledService.nodeUser(options.file()), LogFormat::tell);
+            top.describeByNumber(config::asksForOwnerNumbers);
+            Optional<Bootstrap.Progress.Invited> invited = search(joining, seeds, secret, top);
+            while (invited.isPresent() && !join(joining, invited.get(), top)) {
+                invited = search(joining, seeds, secret, top);
             }
             // If the process is killed before it saves the settings, no harm is done. The next `lockstep up`
             // finds the state directory and saves the settings.
@@ -138,10 +142,10 @@ public final class UpCommand implements Callable<Integer> {
 
     /// Polls the listed machines, and returns an invitation to the existing cluster. Returns empty if this
     /// machine has instead become a founding member of a new cluster.
-    private Optional<Bootstrap.Progress.Invited> search(Joining joining, Seeds seeds, Secret secret)
+    private Optional<Bootstrap.Progress.Invited> search(Joining joining, Seeds seeds, Secret secret, FolderTop top)
             throws StartRefused, IOException, InterruptedException, TimeoutException {
         try (Joining.Search search =
-                joining.search(seeds, secret, isJoinOnly, Objects.requireNonNullElse(expected, 0))) {
+                joining.search(seeds, secret, isJoinOnly, Objects.requireNonNullElse(expected, 0), top)) {
             while (true) {
                 switch (search.bootstrap().attempt()) {
                     case Bootstrap.Progress.Founded() -> {
@@ -156,10 +160,10 @@ public final class UpCommand implements Callable<Integer> {
         }
     }
 
-    private boolean join(Joining joining, Bootstrap.Progress.Invited by)
+    private boolean join(Joining joining, Bootstrap.Progress.Invited by, FolderTop top)
             throws InvalidConfiguration, InterruptedException, TimeoutException {
         try (Joining.Invited invited = joining.ask(by.member(), by.invitation())) {
-            var _ = invited.join(TERMS, false);
+            var _ = invited.join(TERMS, false, top);
             return true;
         } catch (IOException refused) {
             // Pause ten times longer than usual before retrying, because each attempt to join adds an

@@ -37,6 +37,7 @@ public enum FindingCode {
     CATCHING_UP(BUSY, "behind"),
     BURST(BUSY, "burst"),
     FILE_CHANGING(BUSY, "behind"),
+    FOLDER_MORE_OPEN(NOTICE),
     DATABASE_UNPROTECTED(NOTICE),
     BITS_DROPPED(NOTICE),
     OWNERS_NOT_SET(NOTICE),

@@ -6,6 +6,7 @@ import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.cluster.consensus.PeerCalls;
+import dev.lockstep.cluster.members.FolderTop;
 import dev.lockstep.cluster.members.Identity;
 import dev.lockstep.cluster.members.Invitation;
 import dev.lockstep.cluster.members.KeyFile;
@@ -36,6 +37,7 @@ final class BootstrapScene implements AutoCloseable {
     final List<Machine> machines = new ArrayList<>();
     private final Path home;
     private final Semaphore paused = new Semaphore(0);
+    private final int user = dev.lockstep.disk.state.Machine.real().user();
     private int disks;
 
     /// @param listed the number of machines that are in the `--with` list
@@ -94,6 +96,7 @@ final class BootstrapScene implements AutoCloseable {
 
         private final Address address;
         private final Semaphore turn = new Semaphore(0);
+        private NodeHome directories;
         private LocalStore store;
         private @Nullable Service service;
         private @Nullable Thread thread;
@@ -105,16 +108,24 @@ final class BootstrapScene implements AutoCloseable {
             this.address = address(number);
             this.secret = secret;
             this.listed = listed;
-            this.store = newDisk();
+            this.directories = newDisk();
+            this.store = LocalStore.open(directories, new DurableFiles());
         }
 
-        private LocalStore newDisk() throws IOException, StartRefused {
+        private NodeHome newDisk() throws IOException {
             Path disk = home.resolve("disk" + disks++);
             Path state = disk.resolve("state");
             Files.createDirectories(state.resolve("staged"));
             var _ = KeyFile.readOrMake(new DurableFiles(), state);
-            return LocalStore.open(
-                    new NodeHome(name, Files.createDirectories(disk.resolve("folder")), state), new DurableFiles());
+            return new NodeHome(name, Files.createDirectories(disk.resolve("folder")), state);
+        }
+
+        Path folder() {
+            return directories.folder();
+        }
+
+        private FolderTop top() {
+            return new FolderTop(directories, false, user, _ -> {});
         }
 
         private Member self() {
@@ -129,7 +140,7 @@ final class BootstrapScene implements AutoCloseable {
         void step() throws InterruptedException {
             if (thread == null) {
                 SecretCalls calls = new SecretCalls(store.id(), secret, this);
-                Bootstrap bootstrap = new Bootstrap(self(), store, markedFor, listed, calls);
+                Bootstrap bootstrap = new Bootstrap(self(), store, markedFor, listed, calls, top());
                 service = calls.serving((caller, method, request) ->
                         isMember() ? answerAsMember(method) : bootstrap.answer(caller, method, request));
                 thread = Thread.ofVirtual().start(() -> live(bootstrap));
@@ -156,7 +167,8 @@ final class BootstrapScene implements AutoCloseable {
 
         void loseDisk() throws IOException, StartRefused {
             kill();
-            store = newDisk();
+            directories = newDisk();
+            store = LocalStore.open(directories, new DurableFiles());
         }
 
         private void live(Bootstrap bootstrap) {
@@ -208,7 +220,7 @@ final class BootstrapScene implements AutoCloseable {
         private Bytes answerAsMember(String method) throws IOException {
             Identity identity = store.identity().orElseThrow();
             if (method.equals(SecretCalls.MEET)) {
-                return Messages.encode(Bootstrap.introduction(self(), identity));
+                return Messages.encode(Bootstrap.introduction(self(), identity, top()));
             }
             long voters = machines.stream()
                     .filter(one -> one.isMember() && one.service != null && !one.isCutOff)

@@ -8,6 +8,7 @@ import dev.lockstep.cluster.members.setup.BootstrapScene.Machine;
 import dev.lockstep.effort.Effort;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class BootstrapTest {
     /// The number of rounds to run, which is enough for several attempts by each machine.
@@ -29,6 +31,24 @@ final class BootstrapTest {
 
     static IntStream seeds() {
         return IntStream.range(0, Effort.of(5, 50, 2000));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 3})
+    void foundersNarrowTheirFoldersToThePrivateFolderOfAnyListedMachine(int withFiles) throws Exception {
+        try (BootstrapScene scene = new BootstrapScene(home, 4, 4)) {
+            Path original = scene.machines.get(withFiles).folder();
+            Files.writeString(original.resolve("salaries"), "private");
+            Files.setPosixFilePermissions(original, PosixFilePermissions.fromString("rwx------"));
+
+            scene.run(ROUNDS);
+
+            for (Machine founder : scene.machines.subList(0, 3)) {
+                assertThat(founder.isMember()).isTrue();
+                assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(founder.folder())))
+                        .isEqualTo("rwx------");
+            }
+        }
     }
 
     @ParameterizedTest

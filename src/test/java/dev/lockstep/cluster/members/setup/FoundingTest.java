@@ -14,11 +14,14 @@ import dev.lockstep.interfaces.node.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -216,6 +219,28 @@ final class FoundingTest {
         ALL.forEach(scene::kill);
         assertThat(scene.step("node2")).isTrue();
         assertOneCluster(scene, ALL);
+    }
+
+    @Test
+    void foundersAndReplacementsNarrowTheirFoldersToThePrivateOne() throws Exception {
+        Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rwx------");
+        FoundingScene scene = scene(3);
+        Path original = Files.createDirectories(scene.config("node3").folder());
+        Files.setPosixFilePermissions(original, ownerOnly);
+        Files.writeString(original.resolve("salaries"), "private");
+        assertThat(scene.runAll(ALL)).isTrue();
+        for (String node : ALL) {
+            assertThat(Files.getPosixFilePermissions(scene.config(node).folder()))
+                    .isEqualTo(ownerOnly);
+        }
+
+        Path replaced = scene.config("node1").folder();
+        scene.wipeState("node1");
+        Files.setPosixFilePermissions(replaced, PosixFilePermissions.fromString("rwxr-xr-x"));
+        scene.permitReplacement("node1");
+        ALL.subList(1, 3).forEach(scene::runLog);
+        assertThat(scene.step("node1")).isTrue();
+        assertThat(Files.getPosixFilePermissions(replaced)).isEqualTo(ownerOnly);
     }
 
     @Test
