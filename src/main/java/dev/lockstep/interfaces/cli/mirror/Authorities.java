@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,12 +27,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Loads the certificate authorities that a mirror trusts.
 final class Authorities {
-    /// The bundles of Debian, Red Hat, SUSE and Alpine.
+    /// The bundles of Debian, Fedora and Red Hat (two paths), SUSE and Alpine.
     private static final List<String> BUNDLES = List.of(
-            "/etc/ssl/certs/ca-certificates.crt",
-            "/etc/pki/tls/certs/ca-bundle.crt",
-            "/etc/ssl/ca-bundle.pem",
-            "/etc/ssl/cert.pem");
+            "etc/ssl/certs/ca-certificates.crt",
+            "etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
+            "etc/pki/tls/certs/ca-bundle.crt",
+            "etc/ssl/ca-bundle.pem",
+            "etc/ssl/cert.pem");
 
     private static final Pattern PEM = Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
 
@@ -47,13 +49,20 @@ final class Authorities {
 
     /// Returns the authorities of the operating system, with OpenSSL's variables, and those of the Java runtime.
     static X509TrustManager ofSystem() throws IOException, GeneralSecurityException {
+        return ofSystem(Path.of("/"), System.getenv());
+    }
+
+    /// @param root the directory below which the system's bundle is searched
+    static X509TrustManager ofSystem(Path root, Map<String, String> environment)
+            throws IOException, GeneralSecurityException {
         List<Path> files = new ArrayList<>();
-        Stream.concat(Stream.ofNullable(System.getenv("SSL_CERT_FILE")), BUNDLES.stream())
-                .map(Path::of)
+        Stream.concat(
+                        Stream.ofNullable(environment.get("SSL_CERT_FILE")).map(Path::of),
+                        BUNDLES.stream().map(root::resolve))
                 .filter(Files::isRegularFile)
                 .limit(1)
                 .forEach(files::add);
-        for (String directory : System.getenv().getOrDefault("SSL_CERT_DIR", "").split(":")) {
+        for (String directory : environment.getOrDefault("SSL_CERT_DIR", "").split(":")) {
             if (!directory.isEmpty() && Files.isDirectory(Path.of(directory))) {
                 try (Stream<Path> all = Files.list(Path.of(directory))) {
                     all.filter(Files::isRegularFile).filter(Files::isReadable).forEach(files::add);

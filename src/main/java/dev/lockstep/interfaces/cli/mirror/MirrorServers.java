@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
-import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a mirror's requests to one of its servers, and chooses the next server after a failure. Not thread-safe.
@@ -76,10 +75,7 @@ final class MirrorServers {
     /// @param patience the time that the server needs in addition to an ordinary request
     HttpURLConnection get(String target, long offset, Duration patience) throws IOException {
         URI server = servers.get(current);
-        HttpURLConnection request = proxies.open(server.resolve(target));
-        if (request instanceof HttpsURLConnection secure) {
-            trust.applyTo(secure, servers);
-        }
+        HttpURLConnection request = proxies.open(server.resolve(target), secure -> trust.applyTo(secure, servers));
         request.setInstanceFollowRedirects(false);
         request.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
         request.setReadTimeout(Math.clamp(READ_TIMEOUT.plus(patience).toMillis(), 1, Integer.MAX_VALUE));
@@ -92,7 +88,7 @@ final class MirrorServers {
                 request,
                 server.getRawAuthority()
                         + proxies.proxyFor(server)
-                                .map(proxy -> " (through the proxy " + proxy.getHost() + ")")
+                                .map(proxy -> " (through the proxy " + proxy.host() + ")")
                                 .orElse(""));
         if (status == HttpURLConnection.HTTP_OK || status == HttpURLConnection.HTTP_PARTIAL) {
             return request;

@@ -9,33 +9,34 @@ import java.net.InetSocketAddress;
 import java.net.PasswordAuthentication;
 import java.net.Proxy;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the proxy for a server from the variables `https_proxy`, `all_proxy` and `no_proxy`, which may also be in
 /// upper case. Loopback addresses never use a proxy. Thread-safe.
 final class ProxySettings {
-    /// The default port of a proxy in curl.
-    private static final int DEFAULT_PORT = 1080;
-
     private final Map<String, String> environment;
-    /// Connections are reused only if they have the same authenticator.
+    /// Connections are reused only if they have the same authenticator and the same socket factory.
     private final Authenticator authenticator = new Authenticator() {
         @Override
         protected @Nullable PasswordAuthentication getPasswordAuthentication() {
             return configured()
-                    .filter(_ -> getRequestorType() == RequestorType.PROXY)
-                    .map(URI::getUserInfo)
-                    .map(user -> user.split(":", 2))
-                    .map(parts ->
-                            new PasswordAuthentication(parts[0], (parts.length == 2 ? parts[1] : "").toCharArray()))
+                    .filter(_ -> getRequestorType() == RequestorType.PROXY || "SOCKS5".equals(getRequestingProtocol()))
+                    .filter(proxy -> !proxy.user().isEmpty())
+                    .map(proxy -> new PasswordAuthentication(
+                            proxy.user(), proxy.password().toCharArray()))
                     .orElse(null);
         }
     };
+
+    private final Map<SSLSocketFactory, TunnelSockets> tunnels = new ConcurrentHashMap<>();
 
     ProxySettings(Map<String, String> environment) {
         this.environment = environment;
@@ -43,22 +44,38 @@ final class ProxySettings {
         System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
     }
 
-    HttpURLConnection open(URI target) throws IOException {
-        URI proxy = proxyFor(target).orElse(null);
-        if (proxy == null) {
-            return (HttpURLConnection) target.toURL().openConnection();
-        }
-        HttpURLConnection connection = (HttpURLConnection) target.toURL()
-                .openConnection(new Proxy(
-                        proxy.getScheme().equals("http") ? Proxy.Type.HTTP : Proxy.Type.SOCKS,
-                        InetSocketAddress.createUnresolved(
-                                proxy.getHost(), proxy.getPort() < 0 ? DEFAULT_PORT : proxy.getPort())));
+    /// @param trust sets the socket factory with which the server is verified
+    HttpURLConnection open(URI target, Consumer<HttpsURLConnection> trust) throws IOException {
+        Optional<ProxyAddress> proxy = proxyFor(target);
+        HttpURLConnection connection = (HttpURLConnection)
+                (proxy.isEmpty()
+                        ? target.toURL().openConnection()
+                        : target.toURL().openConnection(route(proxy.get())));
         connection.setAuthenticator(authenticator);
+        if (connection instanceof HttpsURLConnection secure) {
+            trust.accept(secure);
+            proxy.filter(one -> one.protocol() == ProxyAddress.Protocol.HTTPS)
+                    .ifPresent(one -> secure.setSSLSocketFactory(tunnels.computeIfAbsent(
+                            secure.getSSLSocketFactory(), toServer -> new TunnelSockets(one, toServer))));
+        }
         return connection;
     }
 
+    private Proxy route(ProxyAddress proxy) {
+        InetSocketAddress address = InetSocketAddress.createUnresolved(proxy.host(), proxy.port());
+        return switch (proxy.protocol()) {
+            case HTTP -> new Proxy(Proxy.Type.HTTP, address);
+            case HTTPS -> Proxy.NO_PROXY;
+            case SOCKS5 -> {
+                // Java's SOCKS client ignores the authenticator of the connection.
+                Authenticator.setDefault(authenticator);
+                yield new Proxy(Proxy.Type.SOCKS, address);
+            }
+        };
+    }
+
     /// @throws IllegalArgumentException if the server needs a proxy, and the variable is invalid
-    Optional<URI> proxyFor(URI server) {
+    Optional<ProxyAddress> proxyFor(URI server) {
         String authority = server.getRawAuthority().toLowerCase(Locale.ROOT);
         String host = authority.replaceFirst(":\\d+$", "");
         boolean isDirect = ("." + host).endsWith(".localhost")
@@ -74,23 +91,8 @@ final class ProxySettings {
         return isDirect ? Optional.empty() : configured();
     }
 
-    private Optional<URI> configured() {
-        return variable("https_proxy").or(() -> variable("all_proxy")).map(ProxySettings::parse);
-    }
-
-    private static URI parse(String text) {
-        try {
-            URI proxy = new URI(text.contains("://") ? text : "http://" + text);
-            if (proxy.getHost() != null
-                    && proxy.getPort() <= 65_535
-                    && String.valueOf(proxy.getScheme()).matches("http|socks5h?")) {
-                return proxy;
-            }
-        } catch (URISyntaxException malformed) {
-            // Its message could contain a password.
-        }
-        throw new IllegalArgumentException(
-                "the variable https_proxy or all_proxy must have the form http://[USER:PASSWORD@]HOST:PORT or socks5://HOST:PORT");
+    private Optional<ProxyAddress> configured() {
+        return variable("https_proxy").or(() -> variable("all_proxy")).map(ProxyAddress::parse);
     }
 
     private Optional<String> variable(String name) {

@@ -33,7 +33,24 @@ final class ProxySettingsTest {
         ProxySettings settings = new ProxySettings(Map.of("HTTPS_PROXY", "proxy:3128", "no_proxy", exceptions));
 
         assertThat(settings.proxyFor(URI.create("https://" + host + ":9443")))
-                .isEqualTo(Optional.of(URI.create("http://proxy:3128")).filter(_ -> usesProxy));
+                .isEqualTo(Optional.of(new ProxyAddress(ProxyAddress.Protocol.HTTP, "proxy", 3128, "", ""))
+                        .filter(_ -> usesProxy));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "http://my_proxy:3128/|http://my_proxy:3128|''|''",
+                "HTTP://proxy|http://proxy:1080|''|''",
+                "https://me@[fd00::1]|https://[fd00::1]:443|me|''",
+                "socks5h://m%3Ae:a+b:%40@my_proxy:9|socks5://my_proxy:9|m:e|a+b:@"
+            })
+    void urlsOfCurlAreAccepted(String url, String shown, String user, String password) {
+        assertThat(ProxyAddress.parse(url))
+                .hasToString(shown)
+                .extracting(ProxyAddress::user, ProxyAddress::password)
+                .containsExactly(user, password);
     }
 
     @Test
