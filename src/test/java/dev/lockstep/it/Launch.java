@@ -42,7 +42,8 @@ final class Launch {
     static List<String> program(List<String> flags, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        String kind = List.of("node", "init", "join", "up").contains(arguments.getFirst()) ? "node" : "command";
+        String kind =
+                List.of("node", "init", "join", "up", "mirror").contains(arguments.getFirst()) ? "node" : "command";
         command.add("@" + BUILT.resolve(kind + ".options"));
         if (Files.exists(BUILT.resolve(kind + ".aot"))) {
             command.add("-XX:AOTCache=" + BUILT.resolve(kind + ".aot"));

@@ -10,6 +10,7 @@ import dev.lockstep.interfaces.api.request.PathParameter;
 import dev.lockstep.interfaces.cli.client.ApiOptions;
 import dev.lockstep.interfaces.cli.client.PathArgument;
 import dev.lockstep.interfaces.cli.hooks.HookCommand;
+import dev.lockstep.interfaces.cli.server.HeapSizing;
 import dev.lockstep.interfaces.cli.text.Amount;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogFormat;
@@ -148,7 +149,8 @@ public final class MirrorCommand implements Callable<Integer> {
                     InstantSource.system(),
                     LogFormat::tell);
             MirrorRun run = new MirrorRun(mirror, servers, directories, () -> runHook(mirror.index()), LogFormat::tell);
-            try (Periodic progress = showingProgress(mirror)) {
+            try (Periodic _ = HeapSizing.startForMirror(Throwable::printStackTrace);
+                    Periodic progress = showingProgress(mirror)) {
                 progress.start();
                 if (isOnce) {
                     return run.once(Duration.ofSeconds(timeoutSeconds));

@@ -1,8 +1,8 @@
 /// Implements `lockstep mirror`: the command line, the HTTPS client, failover between servers, and the hook. The
 /// package `mirror` decides about the files.
 ///
-/// May use `api.json`, `api.request`, `cli.client`, `cli.hooks`, `cli.text`, `folder`, `folder.metadata`,
-/// `ignore`, `mirror` and `state`.
+/// May use `api.json`, `api.request`, `cli.client`, `cli.hooks`, `cli.server`, `cli.text`, `folder`,
+/// `folder.metadata`, `ignore`, `mirror` and `state`.
 @NullMarked
 package dev.lockstep.interfaces.cli.mirror;
 

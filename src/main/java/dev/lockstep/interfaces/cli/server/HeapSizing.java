@@ -13,9 +13,9 @@ import java.util.function.ToLongFunction;
 /// Adapts the size of the heap to the load, as ADR 0046 describes. This needs explicit collections: the serial
 /// collector resizes the heap only in a full collection, and starts one only when the old generation has reached
 /// its maximum size. With another collector, this class only shrinks the heap of an idle process. Thread-safe.
-final class HeapSizing {
+public final class HeapSizing {
     private static final Duration EVERY = Duration.ofSeconds(1);
-    private static final HeapSizing OF_PROCESS = new HeapSizing();
+    private static final HeapSizing OF_NODES = new HeapSizing(64L << 20, true);
 
     /// The start of the process does not count as a burst.
     private static final int START_CHECKS = 5;
@@ -27,9 +27,6 @@ final class HeapSizing {
     /// The capacity of the old generation in a burst. The JVM makes the young generation half as large, which is
     /// the purpose of this value. The unused part of the old generation is not resident.
     private static final long BURST_OLD_BYTES = 192L << 20;
-
-    /// Between two full collections, the old generation may double, or grow by this amount if that is more.
-    private static final long PROMOTED_BYTES = 64L << 20;
 
     /// A burst is over after this many checks without a collection, even if the process is not idle.
     private static final int CALM_CHECKS = 30;
@@ -45,6 +42,9 @@ final class HeapSizing {
             .filter(pool -> pool.getName().equals("Tenured Gen"))
             .findAny();
 
+    private final long promotedBytes;
+    private final boolean growsInBursts;
+
     private long checkedNanos = System.nanoTime();
     private long checks;
     private long lastCheckWithCollection;
@@ -54,12 +54,28 @@ final class HeapSizing {
     private long restingBytes;
     private boolean isInBurst;
 
-    private HeapSizing() {}
+    /// @param promotedBytes between two full collections, the old generation may double, or grow by this amount
+    ///     if that is more
+    /// @param growsInBursts whether to spend memory on a large young generation, in order to save processor time
+    private HeapSizing(long promotedBytes, boolean growsInBursts) {
+        this.promotedBytes = promotedBytes;
+        this.growsInBursts = growsInBursts;
+    }
 
     /// Sizes the heap until the returned loop is closed. Each node of a process runs such a loop, so that the
     /// sizing continues when one of the nodes stops.
-    static Periodic start(Consumer<Throwable> failed) {
-        Periodic loop = Periodic.every("heap-size", EVERY, OF_PROCESS::checkIfDue, failed);
+    public static Periodic start(Consumer<Throwable> failed) {
+        return OF_NODES.startLoop(failed);
+    }
+
+    /// Like [#start], for a mirror. Mirrors often run on small machines, so their heap follows the live data
+    /// closely.
+    public static Periodic startForMirror(Consumer<Throwable> failed) {
+        return new HeapSizing(16L << 20, false).startLoop(failed);
+    }
+
+    private Periodic startLoop(Consumer<Throwable> failed) {
+        Periodic loop = Periodic.every("heap-size", EVERY, this::checkIfDue, failed);
         loop.start();
         return loop;
     }
@@ -81,13 +97,14 @@ final class HeapSizing {
         boolean isBurstOver = isInBurst && checks - lastCheckWithCollection >= CALM_CHECKS;
         if (isIdle || isBurstOver) {
             shrink();
-        } else if (!isInBurst
+        } else if (growsInBursts
+                && !isInBurst
                 && checks > START_CHECKS
                 && recentMillis >= BURST_COLLECTING_MILLIS
                 && total(GarbageCollectorMXBean::getCollectionCount) - collections > 1) {
             oldGeneration.ifPresent(this::grow);
         } else {
-            oldGeneration.ifPresent(HeapSizing::limitGarbage);
+            oldGeneration.ifPresent(this::limitGarbage);
         }
         collectedMillis = collectingMillis();
         collections = total(GarbageCollectorMXBean::getCollectionCount);
@@ -112,9 +129,9 @@ final class HeapSizing {
         collect(Math.clamp(100 - Math.ceilDiv(100 * old.getUsage().getUsed(), BURST_OLD_BYTES), 0, 99), 100);
     }
 
-    private static void limitGarbage(MemoryPoolMXBean old) {
+    private void limitGarbage(MemoryPoolMXBean old) {
         long live = liveBytes(old);
-        if (old.getUsage().getUsed() - live > Math.max(live, PROMOTED_BYTES)) {
+        if (old.getUsage().getUsed() - live > Math.max(live, promotedBytes)) {
             System.gc();
         }
     }

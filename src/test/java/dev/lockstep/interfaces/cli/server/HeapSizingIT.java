@@ -62,6 +62,19 @@ final class HeapSizingIT {
         assertThat(megabytes(flags, "MaxNewSize")).isLessThanOrEqualTo(limitMb / 3);
     }
 
+    @ParameterizedTest
+    @CsvSource({"512m, 384", "64g, 2048"})
+    void limitOfAMirrorDependsOnTheMemory(String memory, long limitMb) throws Exception {
+        String flags = run(
+                "env",
+                "LOCKSTEP_JAVA_OPTS=-XX:MaxRAM=" + memory + " -XX:+PrintFlagsFinal",
+                "./lockstep",
+                "mirror",
+                "--help");
+
+        assertThat(megabytes(flags, "MaxHeapSize")).isEqualTo(limitMb);
+    }
+
     private static long megabytes(String flags, String name) {
         Matcher value = Pattern.compile(" " + name + " += (\\d+)").matcher(flags);
         assertThat(value.find()).as(name).isTrue();
