@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
 import dev.lockstep.interfaces.api.LoneNode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// Tests `lockstep mirror` on real file systems, with one server.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -56,6 +60,7 @@ final class MirrorIT {
     @BeforeEach
     void grant() throws Exception {
         name = home.getFileName().toString();
+        Shell.in(node.folder(), "chmod 755 .");
         original = Files.createDirectories(node.folder().resolve(name + "/top"));
         copy = home.resolve("copy");
         Files.writeString(

@@ -84,8 +84,10 @@ final class ChangeResources {
             case Answer.ChangeBatch batch
             when batch.changes().stream().anyMatch(change -> movesHiddenParent(call, change.line())) ->
                 unknown(batch.index() + 1, call);
-            case Answer.ChangeBatch(long last, List<Changes.AgreedChange> found) ->
+            case Answer.ChangeBatch(long last, List<Changes.AgreedChange> found) -> {
+                setModeHeader(node, call);
                 call.json(new Responses.ChangePage(last, shown(call, found)));
+            }
             case Answer.Unknown(long first) -> unknown(first, call);
             case Answer.NoQuorum() ->
                 call.noQuorum("this node has not reached the requested log index, and cannot contact a majority of the"
@@ -107,6 +109,16 @@ final class ChangeResources {
         call.response().setIntHeader("Retry-After", 1);
         call.noQuorum("this server has no quorum; try another server");
         return false;
+    }
+
+    /// Tells a mirror who can use its directory. Call this after the response's log index is known, so that the
+    /// permissions are at least as recent as the files.
+    static void setModeHeader(Node node, ApiCall call) throws IOException {
+        if (call.request().getHeader(Responses.MIRROR_HEADER) != null && !node.isWitness()) {
+            node.folderAccess()
+                    .effectiveMode(call.path())
+                    .ifPresent(mode -> call.response().setHeader(Responses.MODE_HEADER, mode));
+        }
     }
 
     /// Returns whether a change moves a parent of the directory to which the caller is confined. Such a change

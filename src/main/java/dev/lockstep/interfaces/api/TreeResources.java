@@ -120,7 +120,7 @@ final class TreeResources {
         }
     }
 
-    private static ReadResult<RelativePath> write(Catalog.View view, long index, ApiCall call)
+    private ReadResult<RelativePath> write(Catalog.View view, long index, ApiCall call)
             throws IOException, InterruptedException {
         RelativePath top = call.path();
         Optional<Entry> found = view.find(top);
@@ -128,6 +128,7 @@ final class TreeResources {
             return new ReadResult.Missing<>(top + " does not exist");
         }
         call.response().setHeader(ApiCall.INDEX, Long.toString(index));
+        ChangeResources.setModeHeader(node, call);
         if (call.beginStream("application/x-ndjson")) {
             ByteArrayOutputStream part = new ByteArrayOutputStream();
             if (found.isPresent()) {

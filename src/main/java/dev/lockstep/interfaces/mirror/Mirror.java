@@ -206,7 +206,7 @@ public final class Mirror {
                 update.position(),
                 update.removed(),
                 changed,
-                update.isComplete() && update.position().index() > index());
+                update.isComplete() && (update.position().index() > index() || !changed.isEmpty()));
     }
 
     /// Returns false for a path in the releases of `lockstep publish`, unless it is in the current release.

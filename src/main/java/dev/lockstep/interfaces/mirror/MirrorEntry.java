@@ -10,8 +10,8 @@ import java.util.stream.LongStream;
 /// A file, directory or symlink that a mirror should have.
 ///
 /// @param id identifies the entry across renames
-/// @param mode the permission bits. The owner may always read a file and modify a directory, because the mirror
-///     could not update them otherwise
+/// @param mode the permission bits of the copy. The owner may always read a file and modify a directory, because
+///     the mirror could not update them otherwise
 /// @param changed the commit that last changed the entry
 /// @param stamp the [#stampOf] the file when its content was last verified, or [#UNVERIFIED]
 public record MirrorEntry(long id, Content content, int mode, long mtimeNanos, Revision changed, long stamp) {

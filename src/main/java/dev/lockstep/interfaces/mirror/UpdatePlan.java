@@ -154,8 +154,11 @@ final class UpdatePlan {
         if (hasAttributes) {
             verified.put(path, MirrorEntry.stampOf(found));
         } else {
+            // A directory that becomes more private may already protect files that arrive with this update.
+            boolean narrows = wanted.isDirectory() && (found.attributes().mode() & ~wanted.mode()) != 0;
+            Phase phase = narrows ? Phase.PREPARATION : Phase.FILES;
             operations.add(new PathOperation(
-                    path, new TreeMap<>(Map.of(path, wanted)), Effect.SET_ATTRIBUTES, Phase.FILES, wanted.changed()));
+                    path, new TreeMap<>(Map.of(path, wanted)), Effect.SET_ATTRIBUTES, phase, wanted.changed()));
         }
         if (wanted.isDirectory() && update.isComplete()) {
             removeUnwantedIn(path);

@@ -90,6 +90,17 @@ final class MirrorTest implements MirrorSource {
         assertThat(plannedPaths()).containsExactly("red", "current");
     }
 
+    @Test
+    void directoryBecomesPrivateBeforeItsNewFilesArrive() throws IOException {
+        save("green/key", "secret");
+        MirrorEntry open = Objects.requireNonNull(tree.get(RelativePath.of("green")));
+        tree.put(
+                RelativePath.of("green"),
+                new MirrorEntry(open.id(), open.content(), 0700, 0, new Revision(++index, 0), MirrorEntry.UNVERIFIED));
+
+        assertThat(plannedPaths()).containsExactly("green", "green/key");
+    }
+
     private List<String> plannedPaths() throws IOException {
         MirrorState placed = new MirrorState(disk.state());
         return new UpdatePlan(disk, placed, TreeUpdate.ofListing(placed, this), new SkippedPaths(warnings::add))

@@ -22,6 +22,9 @@ public final class Responses {
     /// The request header in which a mirror sends a random id, so that servers can count their mirrors.
     public static final String MIRROR_HEADER = "Lockstep-Mirror";
 
+    /// The response header that tells a mirror who can use the requested directory on the server.
+    public static final String MODE_HEADER = "Lockstep-Mode";
+
     /// The response header that identifies the cluster. A log index is meaningful only within one cluster.
     public static final String CLUSTER_HEADER = "Lockstep-Cluster";
 

@@ -5,6 +5,7 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Escaped;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.disk.folder.metadata.PlainMode;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.ApiCall;
 import dev.lockstep.interfaces.api.request.PathParameter;
@@ -41,18 +42,23 @@ final class HttpSource implements MirrorSource {
     /// reconstructs an earlier tree for each, so a new listing is cheaper.
     private static final int PAST_CONTENTS_MAX = 256;
 
+    /// A server of version 1.2 does not report the mode of the folder's top directory.
+    private static final PlainMode USUAL_TOP = PlainMode.ofReplicated(0755, "");
+
     private final MirrorServers servers;
     private final RelativePath top;
     private final CopyMode mode;
-    private boolean isModeKnown;
+    private final String group;
+    private boolean areModesKnown;
     private long pastIndex;
     private int pastContents;
 
-    HttpSource(MirrorServers servers, RelativePath top, CopyMode mode) throws IOException {
+    HttpSource(MirrorServers servers, RelativePath top, CopyMode mode, CopyGroup group) {
         this.servers = servers;
         this.top = top;
         this.mode = mode;
-        this.isModeKnown = top.isRoot() || mode.recall();
+        this.group = group.name();
+        this.areModesKnown = group.isApplied() && !mode.isNew();
     }
 
     @Override
@@ -69,11 +75,17 @@ final class HttpSource implements MirrorSource {
                 JsonNode line = JsonMapper.shared().readTree(text);
                 isWhole = line.has("end");
                 if (!isWhole) {
-                    listed(directory, path(line.path("path")).relativeTo(top), entry(line), sink);
+                    listed(directory, path(line.path("path")).relativeTo(top), line, sink);
                 }
             }
             if (!isWhole) {
                 throw new EOFException("the server's list of files was truncated");
+            }
+            if (directory.isRoot()) {
+                if (!followsModeHeader(response) && top.isRoot() && mode.isNew()) {
+                    mode.narrow(USUAL_TOP, false);
+                }
+                areModesKnown = true;
             }
             return position;
         } catch (JacksonException | IllegalArgumentException | DateTimeException malformed) {
@@ -81,23 +93,31 @@ final class HttpSource implements MirrorSource {
         }
     }
 
-    private void listed(RelativePath directory, RelativePath path, MirrorEntry entry, EntrySink sink)
-            throws IOException {
+    private void listed(RelativePath directory, RelativePath path, JsonNode line, EntrySink sink) throws IOException {
+        MirrorEntry entry = entry(line);
         if (!path.relativeTo(directory).isRoot()) {
             sink.accept(path, entry);
         } else if (!entry.content().isDirectory()) {
             throw new Unsuitable("/" + top.resolve(path)
                     + " is a file or symlink on the server; mirror the directory that contains it");
         } else if (path.isRoot() && !top.isRoot()) {
-            mode.follow(entry.mode());
-            isModeKnown = true;
+            mode.narrow(permissions(line), false);
         }
+    }
+
+    /// Returns false if the server is too old to say who can use the directory.
+    private boolean followsModeHeader(HttpURLConnection response) throws IOException {
+        String effective = response.getHeaderField(Responses.MODE_HEADER);
+        if (effective != null) {
+            mode.narrow(PlainMode.decode(effective), true);
+        }
+        return effective != null;
     }
 
     @Override
     public FeedPage changes(long since, Duration patience) throws IOException {
-        if (!isModeKnown) {
-            throw new Outdated("only a listing has the mode of the directory");
+        if (!areModesKnown) {
+            throw new Outdated("only a listing has the permissions of all entries");
         }
         HttpURLConnection response = getPast(
                 uri("changes", RelativePath.ROOT) + "?agreed=true&consistency=linearizable&since=" + since + "&wait="
@@ -111,6 +131,7 @@ final class HttpSource implements MirrorSource {
             for (JsonNode line : page.required("changes")) {
                 change(line).ifPresent(changes::add);
             }
+            boolean _ = followsModeHeader(response);
             long index = page.required("index").asLong();
             return new FeedPage(new Position(current.origin(), index), changes, index >= current.index());
         } catch (JacksonException | IllegalArgumentException | DateTimeException malformed) {
@@ -126,7 +147,7 @@ final class HttpSource implements MirrorSource {
         if (Stream.concat(path.stream(), from.stream()).anyMatch(top::startsWith)) {
             if (what.equals("attributes") && from.isEmpty()) {
                 if (path.get().equals(top)) {
-                    mode.follow(entry(line).mode());
+                    mode.narrow(permissions(line), false);
                 }
                 return Optional.empty();
             }
@@ -213,7 +234,13 @@ final class HttpSource implements MirrorSource {
         return PathParameter.shown(text.asString());
     }
 
-    private static MirrorEntry entry(JsonNode line) {
+    private static PlainMode permissions(JsonNode line) {
+        return PlainMode.ofReplicated(
+                Integer.parseInt(line.path("mode").asString(), 8),
+                line.path("group").asString());
+    }
+
+    private MirrorEntry entry(JsonNode line) {
         Content content = switch (line.path("type").asString()) {
             case "file" ->
                 new Content.File(
@@ -228,7 +255,7 @@ final class HttpSource implements MirrorSource {
         return new MirrorEntry(
                 line.required("id").asLong(),
                 content,
-                Integer.parseInt(line.path("mode").asString(), 8),
+                permissions(line).onCopyOfGroup(group),
                 TimeUnit.NANOSECONDS.convert(Duration.ofSeconds(modified.getEpochSecond(), modified.getNano())),
                 Revision.parse(line.path("changed").asString()),
                 MirrorEntry.UNVERIFIED);

@@ -141,10 +141,10 @@ public final class MirrorCommand implements Callable<Integer> {
         RelativePath top = path(url);
         MirrorServers servers = new MirrorServers(
                 servers(top), new ServerTrust(fingerprints, authorityFile), this::secret, new Random());
-        try (MirrorDirectories directories = MirrorDirectories.open(directory, state, adopts, top, exclusions())) {
+        try (MirrorDirectories directories = MirrorDirectories.open(directory, state, adopts, exclusions())) {
             Mirror mirror = new Mirror(
                     directories.disk(),
-                    new HttpSource(servers, top, directories.mode()),
+                    new HttpSource(servers, top, directories.mode(), directories.group()),
                     adopts,
                     InstantSource.system(),
                     LogFormat::tell);

@@ -10,6 +10,7 @@ import dev.lockstep.disk.ignore.IgnoreRules;
 import dev.lockstep.disk.ignore.IgnoredPaths;
 import dev.lockstep.disk.state.DirectoryLock;
 import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.interfaces.cli.text.LogFormat;
 import dev.lockstep.interfaces.mirror.Mirror;
 import dev.lockstep.interfaces.mirror.MirrorDisk;
 import java.io.IOException;
@@ -31,11 +32,13 @@ final class MirrorDirectories implements AutoCloseable {
 
     private final MirrorDisk disk;
     private final CopyMode mode;
+    private final CopyGroup group;
     private final List<DirectoryLock> locks;
 
-    private MirrorDirectories(MirrorDisk disk, CopyMode mode, List<DirectoryLock> locks) {
+    private MirrorDirectories(MirrorDisk disk, CopyMode mode, CopyGroup group, List<DirectoryLock> locks) {
         this.disk = disk;
         this.mode = mode;
+        this.group = group;
         this.locks = locks;
     }
 
@@ -47,13 +50,15 @@ final class MirrorDirectories implements AutoCloseable {
         return mode;
     }
 
+    CopyGroup group() {
+        return group;
+    }
+
     /// @param given the private directory, or null for `.lockstep` in the copy
     /// @param adopts whether a directory with other files may become a mirror
-    /// @param top the server's directory. The root of the folder has no replicated mode
-    static MirrorDirectories open(
-            Path copy, @Nullable Path given, boolean adopts, RelativePath top, IgnoredPaths excluded)
+    static MirrorDirectories open(Path copy, @Nullable Path given, boolean adopts, IgnoredPaths excluded)
             throws IOException {
-        boolean isCreated = !top.isRoot() && !Files.exists(copy);
+        boolean isCreated = !Files.exists(copy);
         if (isCreated) {
             Files.createDirectories(copy.toAbsolutePath().normalize().resolveSibling(""));
             Files.createDirectories(copy, PRIVATE);
@@ -84,11 +89,11 @@ final class MirrorDirectories implements AutoCloseable {
         if (given != null) {
             requireSameCopy(directory, state);
         }
-        CopyMode mode = new CopyMode(directory, state.resolve(CopyMode.FILE));
+        CopyMode mode = new CopyMode(directory, state.resolve(CopyMode.FILE), LogFormat::tell);
         if (isCreated) {
             mode.noteCreated();
         }
-        return new MirrorDirectories(disk, mode, locks);
+        return new MirrorDirectories(disk, mode, new CopyGroup(disk.state()), locks);
     }
 
     private static DirectoryLock lock(Path directory) throws IOException {

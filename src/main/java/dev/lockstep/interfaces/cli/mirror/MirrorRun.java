@@ -131,6 +131,10 @@ final class MirrorRun {
     /// @return whether the copy is up to date
     private boolean round(Duration patience) throws IOException, InterruptedException {
         boolean isCurrent = mirror.advance(patience);
+        if (isCurrent) {
+            directories.group().noteApplied();
+            directories.mode().widen();
+        }
         if (isCurrent && Polling.left(scanNanos).isZero()) {
             long begunNanos = System.nanoTime();
             mirror.revertLocalChanges();

@@ -12,12 +12,14 @@ import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.NativeFolderRoot;
 import dev.lockstep.disk.folder.metadata.Kind;
+import dev.lockstep.disk.folder.metadata.PlainMode;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.owners.LocalUsers;
 import dev.lockstep.history.edit.NewAttributes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Locale;
@@ -36,6 +38,7 @@ public final class FolderAccess implements AutoCloseable {
     private static final int FOR_OTHERS = 077;
 
     private final FolderRoot machine;
+    private final Path location;
     private final RelativePath folder;
     private final Catalog catalog;
     private final LocalUsers users;
@@ -55,7 +58,8 @@ public final class FolderAccess implements AutoCloseable {
         // Access checks start at the root of the file system, because the permissions of the folder's parent
         // directories also apply.
         this.machine = NativeFolderRoot.open(Path.of("/"));
-        this.folder = RelativePath.of(folder.toRealPath().toString().substring(1));
+        this.location = folder.toRealPath();
+        this.folder = RelativePath.of(location.toString().substring(1));
         this.catalog = catalog;
         this.users = new LocalUsers(System::nanoTime, catalog::hasOwnerNumbers);
         this.self = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
@@ -116,6 +120,28 @@ public final class FolderAccess implements AutoCloseable {
         Optional<Revision> asked = wish == Wish.RESTORE ? revision.or(() -> previous(path)) : revision;
         Optional<String> refusal = visit.refusal(wish == Wish.RESTORE ? Wish.READ : wish, asked);
         return wish == Wish.RESTORE && refusal.isEmpty() ? visit.refusal(Wish.WRITE, asked) : refusal;
+    }
+
+    /// Returns who can use a directory, given its own permissions, those of its parents, and those that the
+    /// folder's top directory has on this server. The directories above the folder do not count.
+    ///
+    /// @return the result of [PlainMode#encode]; empty if the directory does not exist
+    public Optional<String> effectiveMode(RelativePath directory) throws IOException {
+        List<Entry> entries = entries(directory);
+        Stamp top = machine.statWithLists(folder);
+        if (top == null || entries.size() < directory.depth()) {
+            return Optional.empty();
+        }
+        String group = Files.readAttributes(location, PosixFileAttributes.class)
+                .group()
+                .getName();
+        PlainMode effective = PlainMode.ofLocal(top, group);
+        for (Entry entry : entries) {
+            effective = PlainMode.ofReplicated(
+                            entry.attributes().mode(), entry.attributes().group())
+                    .below(effective);
+        }
+        return Optional.of(effective.encode());
     }
 
     /// Returns the revisions at which a path and its parent directories last changed in the catalog. An earlier

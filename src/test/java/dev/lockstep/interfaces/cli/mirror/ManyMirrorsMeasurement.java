@@ -42,8 +42,8 @@ public final class ManyMirrorsMeasurement {
                     new Random(number));
             RelativePath top = RelativePath.of(original.getFileName().toString());
             MirrorDirectories directories =
-                    MirrorDirectories.open(Path.of(arguments[4], "" + number), null, false, top, IgnoreRules.NONE);
-            HttpSource source = new HttpSource(servers, top, directories.mode());
+                    MirrorDirectories.open(Path.of(arguments[4], "" + number), null, false, IgnoreRules.NONE);
+            HttpSource source = new HttpSource(servers, top, directories.mode(), directories.group());
             Mirror mirror = new Mirror(directories.disk(), source, false, InstantSource.system(), tell);
             runs.add(new MirrorRun(mirror, servers, directories, () -> arrivals.add(System.nanoTime()), tell));
         }
