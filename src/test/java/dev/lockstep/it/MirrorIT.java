@@ -274,15 +274,121 @@ final class MirrorIT {
     }
 
     @Test
-    void newCopyGetsTheModeOfTheDirectoryAndAMoreOpenOneGetsAWarning() throws Exception {
+    void directoryOfTheCopyIsNeverMoreOpenThanTheOriginalOrItsParents() throws Exception {
         change("mv ../top ../away");
         once(5);
-        assertThat(Shell.in(copy, "stat -c %a .")).isEqualTo("700\n");
+        assertThat(modes(".")).containsExactly("700");
         Files.move(original.resolveSibling("away"), original);
         change("chmod 750 .");
-        assertThat(once(0)).doesNotContain("warning");
-        assertThat(Shell.in(copy, "stat -c %a .; chmod 755 .")).isEqualTo("750\n");
-        assertThat(once(0)).contains("has mode 755, which is more open than 750");
+        assertThat(once(0)).doesNotContain("more open");
+        assertThat(modes(".")).containsExactly("750");
+
+        Shell.in(copy, "chmod 755 .");
+        try (RunningMirror mirror = RunningMirror.start(home, command())) {
+            mirror.awaitOutput("had mode 755, which is more open than the original; it now has mode 750");
+            for (Map.Entry<String, String> step : List.of(
+                    Map.entry("chmod 777 .", "755"),
+                    Map.entry("chmod 700 ..", "700"),
+                    Map.entry("chmod 711 ..", "755"),
+                    Map.entry("chmod 700 ../..", "700"),
+                    Map.entry("chmod 755 ../..", "755"))) {
+                change(step.getKey() + "; echo more >> file");
+                Await.untilAsserted(
+                        step.getKey(), SOON, () -> assertThat(modes(".")).containsExactly(step.getValue()));
+            }
+        }
+    }
+
+    @Test
+    void copyOfTheWholeFolderGetsTheModeOfItsTopDirectory() throws Exception {
+        Files.writeString(home.resolve("secret"), node.grant(name, ""));
+        change("chmod 710 ../..");
+        Shell.Ended ended =
+                Launch.command(home, (command().replace(name + "/top", "") + " --once --exclude *").split(" "));
+
+        assertThat(modes(".")).as(ended.output()).containsExactly("710");
+    }
+
+    @Test
+    void permissionsOfAnotherGroupAndOfAnAclAreNotGivenToOthers() throws Exception {
+        assumeTrue(Disk.isPossible(), "only root can give files to other groups");
+        change("""
+                set -e; touch own other denied mask blocked public; mkdir team; chgrp games other denied public team
+                chmod 640 own other; chmod 604 denied; chmod 600 mask; chmod 664 public; chmod 770 team
+                setfacl -m u:games:rw mask; setfacl -m u:games:- blocked
+                """);
+        String files = "own other denied mask blocked public team";
+        once(0);
+        assertThat(modes(files)).containsExactly("640", "600", "600", "600", "600", "644", "700");
+
+        change("chgrp games own; chmod 644 other");
+        once(0);
+        assertThat(modes("own other")).containsExactly("600", "644");
+    }
+
+    @Test
+    void upgradeNarrowsTheCopyOfVersion12WithoutAnyChangeOnTheServer() throws Exception {
+        assumeTrue(Disk.isPossible(), "only root can give files to other groups");
+        change("echo secret > key; chmod 640 key; chgrp games key; chmod 700 ..");
+        // Version 1.2 treated every file as if it had the group of the copy, and ignored the parent directories.
+        Shell.in(home, "install -d -m 755 -g games copy; chmod g+s copy");
+        once(0);
+        Shell.in(copy, """
+                set -e; chgrp -R root .; chmod -R g-s .; chmod 755 .
+                rm -f .lockstep/mirror-mode*; printf 755 > .lockstep/mirror-mode
+                """);
+        assertThat(modes("key")).containsExactly("640");
+
+        once(0);
+        assertThat(modes(". key")).containsExactly("700", "600");
+    }
+
+    private List<String> modes(String paths) throws Exception {
+        return Shell.in(copy, "stat -c %a " + paths).lines().toList();
+    }
+
+    @Test
+    void batchWithAGapMayNotBeCached() throws Exception {
+        change("head -c 40K /dev/urandom > file; ln file " + home.resolve("link"));
+        JsonNode entry = node.json("/v1/entries/" + name + "/top/file");
+        Content.File content =
+                new Content.File(Digest.parse(entry.path("digest").asString()), 40 << 10);
+        String batch = "/v1/contents/" + name + "?digest=" + Digest.ofAll(Stream.of(content)) + "&ids="
+                + entry.path("id").asLong();
+        assertThat(node.get(batch).headers().firstValue("Cache-Control").orElseThrow())
+                .contains("immutable");
+
+        // A write through a link outside the folder causes no event, so the catalog keeps the old content.
+        // The node's own copy of that content is deleted, too.
+        Shell.in(home, "head -c 40K /dev/urandom > link");
+        Shell.in(node.folder(), "find .. -type f -size 40960c -links 1 -delete");
+
+        HttpResponse<String> withGap = node.get(batch);
+        assertThat(withGap.body()).hasSize(Long.BYTES);
+        assertThat(withGap.headers().firstValue("Cache-Control")).contains("no-store");
+    }
+
+    @Test
+    void filesArriveSinglyIfAProxyAnswersBatchesWithBadGateway() throws Exception {
+        change("for i in $(seq 10); do echo $i > $i; done");
+        HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        proxy.createContext("/", exchange -> {
+            if (exchange.getRequestURI().toString().contains("&ids=")) {
+                exchange.sendResponseHeaders(502, -1);
+                exchange.close();
+            } else {
+                forwardAtMost(Integer.MAX_VALUE, exchange, new ArrayList<>());
+            }
+        });
+        proxy.start();
+        try {
+            String address = "127.0.0.1:" + proxy.getAddress().getPort();
+            Shell.Ended ended = Launch.command(
+                    home, (command().replace(node.address().toString(), address) + " --once --timeout 1").split(" "));
+            assertThat(copy.resolve("10")).as(ended.output()).hasContent("10");
+        } finally {
+            proxy.stop(0);
+        }
     }
 
     @Test

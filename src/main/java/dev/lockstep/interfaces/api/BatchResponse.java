@@ -27,14 +27,15 @@ final class BatchResponse {
 
     private BatchResponse() {}
 
-    /// @param expected the digest of the contents that the client expects. Only a response with these may be
-    ///     cached
+    /// @param expected the digest of the contents that the client expects. Only a response with all of these may
+    ///     be cached
     static void send(Node node, String list, Digest expected, ApiCall call) throws IOException, InterruptedException {
         List<EntryId> ids = parse(list);
         call.load().reserve(AdmissionControl.DOWNLOAD_BYTES + (long) BYTES_PER_FILE * ids.size());
         Map<EntryId, Content.File> files = node.read(view -> readable(view, ids, call));
         boolean isExpected = files.size() == ids.size()
-                && Digest.ofAll(files.values().stream()).equals(expected);
+                && Digest.ofAll(files.values().stream()).equals(expected)
+                && areIntact(node, files, call);
         call.response().setHeader("Cache-Control", isExpected ? TreeResources.IMMUTABLE : "no-store");
         call.response().setHeader("Vary", "Authorization");
         if (!call.beginStream("application/octet-stream")) {
@@ -45,15 +46,41 @@ final class BatchResponse {
             Content.File file = files.get(id);
             try (OpenContent content =
                     file == null ? null : node.queries().archives().openLocal(id, file)) {
+                if (content == null && isExpected) {
+                    throw new IOException("a file of the batch has changed after its check");
+                }
                 sendIfFull(part, call);
                 part.putLong(content == null ? -1 : content.sizeBytes());
                 for (long at = 0; content != null && at < content.sizeBytes(); ) {
                     sendIfFull(part, call);
-                    at += read(content, at, part);
+                    at += read(content, at, part, isExpected);
                 }
             }
         }
         send(part, call);
+    }
+
+    /// Verifies the files before the headers are sent, because a cache would keep any gap indefinitely. If a file
+    /// changes after this check, the response is aborted, which a cache notices.
+    private static boolean areIntact(Node node, Map<EntryId, Content.File> files, ApiCall call)
+            throws IOException, InterruptedException {
+        long bytesInTurn = 0;
+        for (Map.Entry<EntryId, Content.File> file : files.entrySet()) {
+            try (OpenContent content = node.queries().archives().openLocal(file.getKey(), file.getValue())) {
+                if (content == null || !content.digest().equals(file.getValue().digest())) {
+                    return false;
+                }
+            } catch (IOException unreadable) {
+                return false;
+            }
+            bytesInTurn += file.getValue().sizeBytes();
+            if (bytesInTurn >= Limits.BATCH_FILE_BYTES_MAX) {
+                bytesInTurn = 0;
+                call.load().endTurn();
+                call.load().resumeTurn();
+            }
+        }
+        return true;
     }
 
     private static List<EntryId> parse(String list) {
@@ -88,12 +115,17 @@ final class BatchResponse {
 
     /// Returns the number of bytes read. If the file has changed or is unreadable, they are zeros, so that the
     /// other files still arrive. The client finds the wrong digest, and requests the file alone.
-    private static int read(OpenContent content, long offset, ByteBuffer part) {
+    ///
+    /// @param isCacheable whether to throw instead, because the response must not have a gap
+    private static int read(OpenContent content, long offset, ByteBuffer part, boolean isCacheable) throws IOException {
         int length = (int) Math.min(part.remaining(), content.sizeBytes() - offset);
         try {
             content.read(part.slice(part.position(), length), offset);
             part.position(part.position() + length);
         } catch (IOException unreadable) {
+            if (isCacheable) {
+                throw unreadable;
+            }
             part.put(new byte[length]);
         }
         return length;

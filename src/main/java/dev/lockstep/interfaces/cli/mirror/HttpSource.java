@@ -198,8 +198,9 @@ final class HttpSource implements MirrorSource {
             return Optional.of(servers.get(target, 0, Duration.ZERO).getInputStream());
         } catch (MirrorServers.ServerFailure failure) {
             // A proxy may refuse the route or its long URL, and still pass the requests for single files.
+            // nginx answers 502 if the URL and the response's headers together exceed its buffer.
             if (failure.status() >= HttpURLConnection.HTTP_BAD_REQUEST
-                    && failure.status() <= HttpURLConnection.HTTP_INTERNAL_ERROR) {
+                    && failure.status() <= HttpURLConnection.HTTP_BAD_GATEWAY) {
                 return Optional.empty();
             }
             throw failure;
