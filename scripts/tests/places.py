@@ -70,6 +70,31 @@ def side_that_wins_opens_nothing_of_the_other():
     assert status == 1 and "shared/plans/equal" in said, said
 
 
+def files_only_here_are_not_replicated_unasked() -> None:
+    write("shared/enabled/sub/shop", "shop")
+    for name in ("default", "sub/a;b +c", "cache/page"):
+        write(f"own/enabled/{name}", "own")
+    status, said = place("own/enabled", "--yes")
+    assert status == 1 and "enabled/default" in said and "enabled/sub/a;b +c" in said and "--ours" in said, said
+    assert "cache" not in said and in_cluster("enabled") == ["sub"] and not os.path.exists("own/enabled/sub/shop"), said
+    assert place("own/enabled", "--ours")[0] == 0 and in_cluster("enabled") == ["default", "sub"]
+
+
+def theirs_keeps_local_files_out_of_an_empty_directory() -> None:
+    os.mkdir("shared/bare")
+    write("own/bare/default", "own")
+    assert place("own/bare")[0] == 1
+    status, said = place("own/bare", "--theirs")
+    assert status == 0 and in_cluster("bare") == [] and sh("cat own/bare.before-lockstep/default") == "own", said
+
+
+def empty_directory_of_a_private_folder_is_not_opened() -> None:
+    sh("mkdir shared/later; chmod 700 shared")
+    status, said = place("own/later")
+    sh("chmod 755 shared")
+    assert status == 1 and "shared deny some users access" in said, said
+
+
 def names_in_a_refusal_are_text():
     write("shared/up/\x1b[31mred\nline", "one")
     write("own/up/\x1b[31mred\nline", "two")
@@ -158,6 +183,8 @@ def directory_made_anew_is_reported_and_mended():
         status, said = lockstep(command, "--check")
         assert status == code and f"lockstep place {own}\n" in said, said
     status, said = lockstep("place", own)
+    assert status == 1 and "sites/news" in said, said
+    status, said = lockstep("place", own, "--ours")
     assert status == 0, said
     assert in_cluster("sites") == ["late", "news", "shop", "sub"] and loose() == []
     assert sh(f"stat -c '%U %a' {own}/shop; cat {own}/sub/blog {own}.old/shop") == "games 640\nblogshop"
@@ -200,7 +227,10 @@ def files_that_this_server_has_lost_are_not_deleted_unasked():
         assert status == 1 and "booted/sub/blog" in said and "--yes" in said, said
         assert in_cluster("booted") == ["shop", "sub"]
     write(f"{own}/shop", "changed")
+    write(f"{own}/default", "own")
     status, said = lockstep("place", own, "--yes")
+    assert status == 1 and "booted/default" in said and in_cluster("booted") == ["shop", "sub"], said
+    status, said = lockstep("place", own, "--yes", "--theirs")
     assert status == 0 and "booted/sub/blog" in said, said
     assert in_cluster("booted") == ["shop"] and ask("files/booted/shop") == "changed"
 
@@ -252,6 +282,8 @@ def main():
         try:
             run_all(node_without_leases_says_so, preview_of_a_join_counts_ignored_files_apart, new_server_is_offered_the_places,
                     closed_parent_is_refused, lists_of_the_cluster_stay, side_that_wins_opens_nothing_of_the_other,
+                    files_only_here_are_not_replicated_unasked, theirs_keeps_local_files_out_of_an_empty_directory,
+                    empty_directory_of_a_private_folder_is_not_opened,
                     names_in_a_refusal_are_text, place_is_not_moved, directory_made_anew_is_reported_and_mended,
                     purged_directory_is_reported_and_mended, unmounted_place_is_mounted_again_without_a_question,
                     files_that_this_server_has_lost_are_not_deleted_unasked,

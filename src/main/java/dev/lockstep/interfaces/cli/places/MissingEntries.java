@@ -67,7 +67,7 @@ final class MissingEntries {
 
     /// Resolves `name` in `directory`. Uses a URI, because there is no other way to build a `Path` whose name is
     /// not valid UTF-8.
-    private static Path child(Path directory, String name) {
+    static Path child(Path directory, String name) {
         String above = directory.toUri().toString();
         return Path.of(URI.create(above + (above.endsWith("/") ? "" : "/") + PathArgument.encode(name)));
     }

@@ -65,7 +65,7 @@ public final class PlaceCommand extends ApiCommand {
     @Option(
             names = "--ours",
             description = "Prefer this directory's files. Local files that differ from the cluster's files"
-                    + " become the newest version.")
+                    + " become the newest version, and files that exist only on this server are replicated.")
     private boolean isOurs;
 
     @Option(
@@ -190,6 +190,8 @@ public final class PlaceCommand extends ApiCommand {
     private void add(Places.Mount mount, PlaceNode node, DiskPermissions rights)
             throws IOException, InterruptedException {
         Path real = mount.directory();
+        // A node that has just joined may not have written the cluster's directory yet.
+        node.settle();
         boolean wasMounted = isSame(real, mount.point());
         try (SecondMount bare = SecondMount.of(mount.folder())) {
             Path hidden = hidden(mount, bare);
@@ -202,17 +204,24 @@ public final class PlaceCommand extends ApiCommand {
             // local files and moved to the backup directory.
             Precedence precedence =
                     isOurs ? Precedence.OURS : isTheirs && !wasMounted ? Precedence.THEIRS : Precedence.LOG;
+            TreeMerge merge = new TreeMerge(mount.point(), real, aside(real), rights);
             if (!wasMounted) {
                 boolean isReplaced = precedence == Precedence.THEIRS && hasEntries(theirs);
                 if (known(real).isPresent() || isCovered(mount, hidden)) {
                     node.requireComplete(mount, isReplaced ? List.of(theirs) : List.of(real, theirs, hidden));
                 }
-                prepare(new TreeMerge(mount.point(), real, aside(real), rights));
+                requireAllowed(merge);
+                decideLocalFiles(mount, node, merge);
+                prepare(merge);
                 if (hasFormer) {
                     takeFormer(mount, hidden, precedence, node, rights);
                 }
                 InstalledService.run(
                         "mount", "--bind", real.toString(), mount.point().toString());
+            } else if (node.isHalted()) {
+                // After a reboot, a replaced directory is already mounted, but the node has not accepted it.
+                node.requireComplete(mount, List.of(real, hidden));
+                decideLocalFiles(mount, node, merge);
             }
             places.add(mount);
             takeHidden(new TreeMerge(hidden, real, aside(real), rights), hasFormer ? Precedence.OURS : precedence);
@@ -279,10 +288,8 @@ public final class PlaceCommand extends ApiCommand {
         return Files.exists(directory) && !isEmpty(directory);
     }
 
-    /// Checks that the merge is allowed, before anything is changed. Then makes sure that both the local
-    /// directory and the mount point exist. If one of them has to be created, it gets the owner and permissions
-    /// of the other.
-    private void prepare(TreeMerge merge) throws IOException {
+    /// Checks that the merge is allowed, before anything is changed.
+    private void requireAllowed(TreeMerge merge) throws IOException {
         boolean hasOurs = Files.exists(merge.ours());
         boolean hasTheirs = Files.exists(merge.theirs());
         if (hasOurs && hasTheirs) {
@@ -291,6 +298,23 @@ public final class PlaceCommand extends ApiCommand {
         if (!isOpen) {
             requireNothingOpened(merge, hasOurs, hasTheirs);
         }
+    }
+
+    /// Decides whether the files that exist only on this server are added to a directory that the cluster has.
+    private void decideLocalFiles(Places.Mount mount, PlaceNode node, TreeMerge merge)
+            throws IOException, InterruptedException {
+        if (isTheirs) {
+            merge.setAside(node.onlyHere(mount));
+        } else if (!isOurs) {
+            node.requireWanted(mount);
+        }
+    }
+
+    /// Makes sure that both the local directory and the mount point exist. If one of them has to be created, it
+    /// gets the owner and permissions of the other.
+    private void prepare(TreeMerge merge) throws IOException {
+        boolean hasOurs = Files.exists(merge.ours());
+        boolean hasTheirs = Files.exists(merge.theirs());
         Files.createDirectories(merge.ours());
         if (!hasTheirs) {
             // Copy the directory with its attributes, so that other servers get the right mode and owner
@@ -326,7 +350,9 @@ public final class PlaceCommand extends ApiCommand {
         if (hasOurs) {
             requireNoBarrier(merge.ours(), merge.theirs(), winner, merge.rights());
         }
-        if (hasTheirs && !isEmpty(merge.theirs())) {
+        // An empty directory counts too, because it receives files later. The mount point of a known place is
+        // empty while its mount is missing, and was checked when the place was added.
+        if (hasTheirs && (!isEmpty(merge.theirs()) || known(merge.ours()).isEmpty())) {
             requireNoBarrier(merge.theirs(), merge.ours(), winner, merge.rights());
         }
         List<Path> opened = hasOurs && hasTheirs

@@ -22,7 +22,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The operations that `lockstep place` performs on the running node. If accepting a mount would delete entries
-/// from the cluster, the user has to consent first. Not thread-safe.
+/// from the cluster, the user has to consent first. The same applies if it would add local files to a
+/// directory that the cluster already has. Not thread-safe.
 final class PlaceNode {
     private static final Duration SYNC_MAX = Duration.ofMinutes(10);
     /// The longest time that the node waits before it retries a failed write. Writes to a directory fail while
@@ -86,6 +87,41 @@ final class PlaceNode {
                     + ", with their owners preserved. Then repeat this command");
         }
         givenUp.addAll(missing);
+    }
+
+    /// Returns whether the node has stopped replicating a directory, as it does when a mount has changed.
+    boolean isHalted() throws IOException {
+        return client.status().deletionsHalted() != null;
+    }
+
+    /// Returns the entries that the local directory would add to the cluster's directory, see [LocalEntries].
+    List<Path> onlyHere(Places.Mount place) throws IOException {
+        return new LocalEntries(client, place.directory()).below(name(place), Integer.MAX_VALUE);
+    }
+
+    /// Asks the user for consent if the local directory would add entries to the cluster's directory. They may be
+    /// the defaults of a package, which were deleted on the other servers.
+    ///
+    /// @throws IOException if the user does not agree, or cannot be asked
+    void requireWanted(Places.Mount place) throws IOException {
+        List<Path> own = new LocalEntries(client, place.directory()).below(name(place), NAMED_MAX + 1);
+        if (own.isEmpty()) {
+            return;
+        }
+        LogFormat.tell("the cluster already has the directory " + name(place) + ", but these files and directories"
+                + " exist only on this server:");
+        own.stream()
+                .limit(NAMED_MAX)
+                .map(path ->
+                        Escaped.of(Bytes.utf8(place.directory().resolve(path).toString())))
+                .forEach(path -> System.err.println("  " + path));
+        if (own.size() > NAMED_MAX) {
+            System.err.println("  and more");
+        }
+        if (!Consent.canAsk() || !Consent.ask("Replicate them to all servers?")) {
+            throw new IOException("nothing was changed. Add --ours to replicate these files, or --theirs to move them"
+                    + " to a backup directory");
+        }
     }
 
     /// Tells the node to accept and replicate the directory that is currently mounted at the mount point.

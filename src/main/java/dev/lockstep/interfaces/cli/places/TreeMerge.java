@@ -168,6 +168,15 @@ final class TreeMerge {
         Files.deleteIfExists(part);
     }
 
+    /// Moves local entries to the backup directory.
+    ///
+    /// @param names paths relative to the local directory
+    void setAside(List<Path> names) throws IOException, InterruptedException {
+        for (Path name : names) {
+            moveAside(ours, name);
+        }
+    }
+
     private void moveAside(Path top, Path name) throws IOException, InterruptedException {
         Path kept = aside.resolve(name);
         if (!exists(aside)) {
@@ -206,7 +215,7 @@ final class TreeMerge {
     }
 
     /// Lists a directory, with paths relative to `top`. Skips staging directories, sockets, FIFOs and devices.
-    private static List<Path> list(Path top, Path directory) throws IOException {
+    static List<Path> list(Path top, Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(top.resolve(directory))) {
             return entries.filter(path -> isDirectory(path) || Files.isSymbolicLink(path) || Files.isRegularFile(path))
                     .map(top::relativize)
