@@ -1699,7 +1699,7 @@ components:
         names: {type: array, items: {type: string}, description: 'The names of the deleted files, if their directory still exists'}
     Moment:
       description: >-
-        A log index, an RFC 3339 time, or the word `deletion`, which restores only the files of a deleted directory
+        A log index, an RFC 3339 time, or the word `deletion`, which restores what a directory had when it was last deleted
       type: [integer, string]
     Rewind:
       type: object

@@ -253,7 +253,7 @@ export class RecordedNode {
 
     #rewind(wish, isWhole, response) {
         if (this.forgotten) {
-            this.#json(response, 410, { error: 'the changes since then are not known any more' });
+            this.#json(response, wish.to === 'deletion' ? 404 : 410, { error: 'the changes since then are not known any more' });
             return;
         }
         if (wish.plan) {
@@ -263,7 +263,7 @@ export class RecordedNode {
                 this.#json(response, 409, { error: 'another rewind is being planned' });
                 return;
             }
-            this.#json(response, 200, folder.plan);
+            this.#json(response, 200, wish.to === 'deletion' ? { ...folder.plan, back: 9, lost: 0 } : folder.plan);
             return;
         }
         response.writeHead(200, { 'Content-Type': 'application/x-ndjson' });

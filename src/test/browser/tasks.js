@@ -249,7 +249,7 @@ async function returning() {
         await said(page).getByText('9 files were restored.').waitFor();
         await undo(page, 'Undone.');
         orders(
-            'POST /v1/rewind/team/old {"to":"184049","keepNew":true,"plan":false}',
+            'POST /v1/rewind/team/old {"to":"deletion","now":184220,"plan":false}',
             'POST /v1/rewind/team/old {"to":"184240","now":184300,"keepNew":false,"plan":false}',
         );
         await buttons.nth(3).click();
@@ -265,6 +265,7 @@ async function returning() {
         await said(page).getByText('2 files were restored.').waitFor();
         node.forgotten = false;
         orders(
+            'POST /v1/rewind/team/old {"to":"deletion","plan":true}',
             'POST /v1/rewind/team/old {"to":"184049","keepNew":true,"plan":false}',
             'POST /v1/restore/team/old/a.txt',
             'POST /v1/restore/team/old/b.txt',

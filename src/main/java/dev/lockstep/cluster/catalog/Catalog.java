@@ -503,8 +503,8 @@ public final class Catalog implements AutoCloseable {
             return before(since, node, _ -> true, scope);
         }
 
-        /// @param only selects the changes of `node` that are undone. Its other changes count like those of another
-        /// node
+        /// @param only selects the changes that are undone. If `node` is given, its other changes count like those
+        ///     of another node
         public CatalogAsOf before(
                 long since, @Nullable NodeId node, Predicate<JournalLine> only, Workspace.Scope scope) {
             return new CatalogAsOf(this, since, node, only, scope);

@@ -60,7 +60,11 @@ public final class CatalogAsOf {
         this.names = scope.map(Codec.BYTES, Codec.ENTRY);
         this.disputed = scope.set(Codec.ENTRY);
         if (node == null) {
-            forEachChange(this::undoIfFirst);
+            forEachChange((position, line) -> {
+                if (only.test(line)) {
+                    undoIfFirst(position, line);
+                }
+            });
         } else {
             undoChangesOf(node, only, scope.map(Codec.ENTRY, Codec.REVISION));
         }

@@ -1,7 +1,6 @@
 package dev.lockstep.history.query;
 
 import dev.lockstep.base.model.EntryId;
-import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.base.periodic.Polling;
@@ -12,10 +11,9 @@ import dev.lockstep.replication.replica.FolderReplica;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -29,9 +27,6 @@ public final class Changes {
     /// The maximum time for which a change is withheld from clients because it is not in this node's folder yet.
     /// Writing a change to the folder can be delayed by an application that keeps the file open.
     private static final Duration PLACING_MAX = Duration.ofSeconds(10);
-
-    /// Two file deletions count as one bulk deletion if they are at most this far apart.
-    static final long DELETION_PAUSE_MILLIS = 60_000;
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
     private static final Polling BACKOFF = Polling.backingOff(Duration.ofMillis(1), Duration.ofMillis(100));
@@ -184,38 +179,9 @@ public final class Changes {
         return catalog.walk(view -> Timeline.of(view, from, to, parts, filter));
     }
 
-    /// Returns the log index just before the most recent recursive deletion of a directory. A recursive deletion
-    /// is recognized as a series of deletions that one node made in the directory in quick succession.
-    ///
-    /// @return empty if the journal has no deletion of this directory
-    public OptionalLong beforeDeletion(RelativePath directory) {
-        record Deletion(long first, long lastMillis) {}
-        return catalog.walk(view -> {
-            Map<NodeId, Deletion> deletions = new HashMap<>();
-            OptionalLong found = OptionalLong.empty();
-            for (JournalLine line : JournalPages.between(view, view.oldestMoment(), Long.MAX_VALUE)) {
-                if (line.what() != JournalLine.What.DELETED || !line.path().startsWith(directory)) {
-                    continue;
-                }
-                long millis = line.by().clockMillis();
-                Deletion before = deletions.get(line.by().node());
-                long first = before != null && isSameDeletion(before.lastMillis(), millis)
-                        ? before.first()
-                        : line.logIndex();
-                Deletion now = new Deletion(first, millis);
-                deletions.put(line.by().node(), now);
-                if (line.path().equals(directory) && line.entry().content().isDirectory()) {
-                    found = OptionalLong.of(now.first() - 1);
-                }
-            }
-            return found;
-        });
-    }
-
-    /// Returns whether two deletions by the same node are close enough in time to belong to one bulk deletion. A
-    /// large backward jump of the clock also ends a bulk deletion.
-    static boolean isSameDeletion(long beforeMillis, long millis) {
-        return Math.abs(millis - beforeMillis) <= DELETION_PAUSE_MILLIS;
+    /// @return the most recent deletion of a directory, or empty if the journal has none
+    public Optional<DirectoryDeletion> deletionOf(RelativePath directory) {
+        return catalog.walk(view -> DirectoryDeletion.latest(view, directory));
     }
 
     public Answer after(Question question) throws InterruptedException {

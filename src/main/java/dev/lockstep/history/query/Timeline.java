@@ -91,7 +91,8 @@ public record Timeline(List<Bucket> parts, List<Deletion> deletions) {
             if (line.what() == JournalLine.What.DELETED) {
                 Run run = running.get(line.by().node());
                 boolean isSame = run != null
-                        && Changes.isSameDeletion(run.endMillis(), line.by().clockMillis());
+                        && DirectoryDeletion.mayBeTogether(
+                                run.endMillis(), line.by().clockMillis());
                 if (run != null && !isSame) {
                     keep(deletions, run);
                 }

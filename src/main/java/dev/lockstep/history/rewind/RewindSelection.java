@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Selects and counts the entries that a rewind returns to their earlier state. Not thread-safe.
@@ -27,6 +29,9 @@ final class RewindSelection {
     private final Counterparts atPlan;
     private final BiPredicate<RelativePath, Boolean> ignored;
     private final RewindPlan.Count count;
+    /// The directories above the requested path in the earlier tree. The path cannot return without them.
+    private final Set<EntryId> parents;
+
     private BiConsumer<RelativePath, String> skipped = (_, _) -> {};
 
     /// @param planned the tree as it was when the rewind was planned
@@ -44,6 +49,9 @@ final class RewindSelection {
         this.atPlan = new Counterparts(then, planned);
         this.count = new RewindPlan.Count(page);
         this.ignored = ignored;
+        this.parents = wish.only() != null || then.find(wish.path()).isEmpty()
+                ? Set.of()
+                : then.along(wish.path().parent()).stream().map(Entry::id).collect(Collectors.toSet());
     }
 
     /// Receives the file contents that the selected entries need.
@@ -93,6 +101,9 @@ final class RewindSelection {
                             ? skip(Fate.LOST, seen)
                             : count(Fate.GONE, id, seen, planned));
         }
+        if (seen == null && (wish.isDeletedOnly() || wish.only() != null) && isOlderGeneration(earlier)) {
+            return false;
+        }
         Optional<Entry> successor = seen == null ? atPlan.successor(earlier) : Optional.of(seen);
         boolean isAlike =
                 successor.filter(now -> RewindRules.isAlike(now, earlier)).isPresent();
@@ -103,6 +114,10 @@ final class RewindSelection {
         boolean isUnchanged = isAlike && isSamePlace;
         if (kind == Fate.BACK && isTaken(earlier)) {
             return isWanted(then.path(id), null, earlier) && skip(Fate.DISPUTED, earlier);
+        }
+        if (kind == Fate.BACK && parents.contains(id)) {
+            count.add(kind, true);
+            return true;
         }
         if (isUnchanged
                 || (wish.isDeletedOnly() && kind != Fate.BACK)
@@ -125,6 +140,18 @@ final class RewindSelection {
             needed.accept(kind, file, path == null ? RelativePath.ROOT : path);
         }
         return count(kind, id, earlier, seen == null ? then : planned);
+    }
+
+    /// If only deletions are undone, several deleted entries can claim one name, and the last one gets it. Returns
+    /// whether this entry, or a directory above it, is one of the others.
+    private boolean isOlderGeneration(Entry earlier) {
+        for (Entry at = earlier; at != null && planned.entry(at.id()) == null; at = then.entry(at.parent())) {
+            Entry last = then.child(at.parent(), at.name());
+            if (last != null && !last.id().equals(at.id()) && planned.entry(last.id()) == null) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Returns whether a deleted entry cannot be restored because another entry will remain at its path. This can
@@ -197,7 +224,9 @@ final class RewindSelection {
     private boolean isWhole(Fate kind, EntryId directory) {
         return switch (kind) {
             case BACK ->
-                planned.entry(directory) == null && atPlan.directory(directory).isEmpty();
+                !parents.contains(directory)
+                        && planned.entry(directory) == null
+                        && atPlan.directory(directory).isEmpty();
             case GONE -> then.entry(directory) == null;
             case OLDER, MOVED, LOST, DISPUTED -> false;
         };

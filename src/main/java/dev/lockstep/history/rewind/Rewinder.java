@@ -20,6 +20,7 @@ import dev.lockstep.history.edit.ContentPreparation;
 import dev.lockstep.history.edit.Edits;
 import dev.lockstep.history.edit.Prepared;
 import dev.lockstep.history.query.Changes;
+import dev.lockstep.history.query.DirectoryDeletion;
 import dev.lockstep.history.query.ReadPoint;
 import dev.lockstep.history.rewind.RewindPlan.Fate;
 import dev.lockstep.replication.replica.FolderReplica;
@@ -116,7 +117,7 @@ public final class Rewinder {
     /// @param node if not null, only entries that this node changed are rewound, and only if no other node
     ///     changed them later
     /// @param keepsNew whether to keep the entries that were created after `to`
-    /// @param isDeletedOnly whether to restore only deleted entries
+    /// @param deletion if not null, only the entries that this deletion has removed are restored
     /// @param only if not null, only these changes of `node` are undone. This replaces the selection by `path`
     public record Wish(
             RelativePath path,
@@ -124,8 +125,7 @@ public final class Rewinder {
             OptionalLong now,
             @Nullable NodeId node,
             boolean keepsNew,
-            boolean isDeletedOnly,
-
+            @Nullable DirectoryDeletion deletion,
             @Nullable Predicate<JournalLine> only) {
         public Wish {
             if (only != null && node == null) {
@@ -134,13 +134,20 @@ public final class Rewinder {
             }
         }
 
+        boolean isDeletedOnly() {
+            return deletion != null;
+        }
+
         private Wish plannedAt(long logIndex) {
-            return new Wish(path, to, OptionalLong.of(logIndex), node, keepsNew, isDeletedOnly, only);
+            return new Wish(path, to, OptionalLong.of(logIndex), node, keepsNew, deletion, only);
         }
 
         /// Reconstructs the tree to return to. Changes after `now` are taken out too, as in the tree of the
         /// preview.
         CatalogAsOf past(Catalog.View view, Workspace.Scope scope) {
+            if (deletion != null && only == null) {
+                return view.before(to, node, deletion::isUndoneByRestore, scope);
+            }
             return only == null
                     ? view.before(to, node, scope)
                     : view.before(to, node, only.or(line -> line.logIndex() > now.orElse(Long.MAX_VALUE)), scope);

@@ -5,6 +5,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.text.Words;
 import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.history.query.Changes;
+import dev.lockstep.history.query.DirectoryDeletion;
 import dev.lockstep.history.rewind.FirstImport;
 import dev.lockstep.history.rewind.RewindPlan;
 import dev.lockstep.history.rewind.RewindPlan.Fate;
@@ -33,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// Handles the requests to rewind a directory or the whole folder to an earlier point in time.
 final class RewindResources {
     private static final int INSUFFICIENT_STORAGE = 507;
-    /// A special value of the request field `to`. It selects the point in time just before the directory was
-    /// deleted. A rewind with this value restores only deleted entries.
+    /// A special value of the request field `to`. A rewind with this value restores the entries that the
+    /// directory had when it was last deleted, and changes nothing else.
     private static final String DELETION = "deletion";
 
     private final Rewinder rewinder;
@@ -55,14 +56,18 @@ final class RewindResources {
         RequestBodies.Revert asked = call.body(RequestBodies.Revert.class);
         String to = asked.to();
         boolean isDeletion = to.equals(DELETION);
-        OptionalLong moment =
-                isDeletion ? changes.beforeDeletion(path) : PointInTimeParameter.logIndex(call, changes, "to", to);
+        DirectoryDeletion deletion = isDeletion ? changes.deletionOf(path).orElse(null) : null;
+        if (isDeletion && deletion == null) {
+            call.error(HttpServletResponse.SC_NOT_FOUND, "the journal has no record of a deleted directory at " + path);
+            return;
+        }
+        OptionalLong moment = deletion != null
+                ? OptionalLong.of(deletion.firstIndex() - 1)
+                : PointInTimeParameter.logIndex(call, changes, "to", to);
         if (moment.isEmpty()) {
             call.error(
-                    isDeletion ? HttpServletResponse.SC_NOT_FOUND : HttpServletResponse.SC_GONE,
-                    isDeletion
-                            ? "the journal has no record of a deleted directory at " + path
-                            : "cannot rewind that far: the journal starts at log index " + changes.firstInJournal());
+                    HttpServletResponse.SC_GONE,
+                    "cannot rewind that far: the journal starts at log index " + changes.firstInJournal());
             return;
         }
         Rewinder.Wish wish = new Rewinder.Wish(
@@ -71,7 +76,7 @@ final class RewindResources {
                 asked.now() == null ? OptionalLong.empty() : OptionalLong.of(asked.now()),
                 asked.node().isEmpty() ? null : NodeId.typed(asked.node()),
                 asked.keepNew(),
-                isDeletion,
+                deletion,
                 only(call));
         Optional<JournalLine> imported =
                 isDeletion || ApiCall.isNumber(to) ? Optional.empty() : firstImport.lastDeletedBy(wish);

@@ -44,7 +44,7 @@ final class FirstImportTest {
 
     private Optional<String> lastDeleted(String path, long to, Optional<FirstImport.ImportPeriod> noted) {
         Rewinder.Wish wish =
-                new Rewinder.Wish(RelativePath.of(path), to, OptionalLong.empty(), null, false, false, null);
+                new Rewinder.Wish(RelativePath.of(path), to, OptionalLong.empty(), null, false, null, null);
         return edited.catalog
                 .read(view -> FirstImport.lastDeletedBy(wish, view, _ -> noted))
                 .map(line -> line.path().toString());

@@ -47,7 +47,7 @@ final class RewindCostTest {
 
     private static List<EntryId> select(Catalog.View view, long moment) {
         Rewinder.Wish wish =
-                new Rewinder.Wish(RelativePath.ROOT, moment, OptionalLong.empty(), null, false, false, null);
+                new Rewinder.Wish(RelativePath.ROOT, moment, OptionalLong.empty(), null, false, null, null);
         List<EntryId> selected = new ArrayList<>();
         try {
             new RewindSelection(wish, null, view.before(moment, null, MemoryIndexStore.scope()), view, (_, _) -> false)

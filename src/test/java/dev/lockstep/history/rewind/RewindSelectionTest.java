@@ -47,7 +47,7 @@ final class RewindSelectionTest {
 
     private static RewindPlan plan(Catalog.View view, long moment, List<EntryId> selected) {
         Rewinder.Wish wish =
-                new Rewinder.Wish(RelativePath.ROOT, moment, OptionalLong.empty(), null, false, false, null);
+                new Rewinder.Wish(RelativePath.ROOT, moment, OptionalLong.empty(), null, false, null, null);
         RewindSelection selection = new RewindSelection(
                 wish, null, view.before(moment, null, MemoryIndexStore.scope()), view, (_, _) -> false);
         try {
