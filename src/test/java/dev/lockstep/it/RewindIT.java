@@ -48,6 +48,39 @@ final class RewindIT {
         Goals.report("a rewind of " + files + " files", rewind(files), Duration.ofMinutes(1));
     }
 
+    @Test
+    void deletedSubdirectoryReturnsWithItsParent() throws Exception {
+        Area area = SHARED.area();
+        Shell.in(area.on(1), "mkdir -p a/b && echo one > a/b/f && echo two > a/other");
+        cluster.awaitSame(SOON);
+        Shell.in(area.on(1), "rm -r a");
+        cluster.awaitSame(SOON);
+
+        cluster.node(2)
+                .httpApi()
+                .post("/v1/rewind/" + area.name() + "/a/b", "{\"to\": \"deletion\", \"plan\": false}", SOON);
+
+        cluster.awaitSame(SOON);
+        assertThat(image(area.on(1))).containsOnlyKeys("", "a", "a/b", "a/b/f");
+    }
+
+    @Test
+    void markOfAnotherClusterSelectsNothingAndCanBeReplaced() throws Exception {
+        Node node = cluster.node(1);
+        String index = index(node);
+        Files.writeString(node.folder().resolve(".lockstepmarks"), "backup " + index + " 2020-01-01T00:00:00Z\n");
+        cluster.awaitSame(SOON);
+
+        assertThat(command(node, "ls --at backup").output()).contains("is not in the journal of this cluster");
+
+        assertThat(command(node, "mark backup").output()).contains("backup is log index");
+        assertThat(command(node, "mark --json").output()).contains("{\"backup\":");
+    }
+
+    private static Shell.Ended command(Node node, String words) throws Exception {
+        return Launch.command(node.folder(), (words + " --api " + node.http()).split(" "));
+    }
+
     /// @return the time from the rewind request until all nodes have all restored files
     private Duration rewind(int files) throws Exception {
         Area area = SHARED.area();

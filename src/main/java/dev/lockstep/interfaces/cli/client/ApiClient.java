@@ -64,12 +64,14 @@ public final class ApiClient {
         private final Bytes bytes;
         private final String body;
         private final String revision;
+        private final String cluster;
 
-        private Answer(int statusCode, Bytes bytes, String revision) {
+        private Answer(int statusCode, Bytes bytes, String revision, String cluster) {
             this.statusCode = statusCode;
             this.bytes = bytes;
             this.body = bytes.toUtf8();
             this.revision = revision;
+            this.cluster = cluster;
         }
 
         Bytes bytes() throws Refused {
@@ -80,6 +82,11 @@ public final class ApiClient {
         /// Returns the revision of the downloaded file, or an empty string if the body is not a file.
         String revision() {
             return revision;
+        }
+
+        /// Returns the id of the cluster, which only the responses of the change feed contain.
+        String cluster() {
+            return cluster;
         }
 
         public int statusCode() {
@@ -463,7 +470,7 @@ public final class ApiClient {
 
     private static Answer whole(OpenAnswer opened) throws IOException {
         try (HttpCall body = opened.body()) {
-            return new Answer(opened.statusCode(), Bytes.wrap(body.readAllBytes()), body.revision());
+            return new Answer(opened.statusCode(), Bytes.wrap(body.readAllBytes()), body.revision(), body.cluster());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.cli.client;
 
+import dev.lockstep.interfaces.api.json.Responses;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,6 +36,7 @@ final class HttpCall extends InputStream {
     private boolean isOpenEnded;
 
     private String revision = "";
+    private String cluster = "";
 
     private HttpCall(SocketChannel channel, Selector selector, Duration timeout) {
         this.channel = channel;
@@ -88,6 +90,8 @@ final class HttpCall extends InputStream {
                     isChunked = true;
                 } else if (parts[0].equalsIgnoreCase("ETag")) {
                     revision = parts[1].strip().replace("\"", "");
+                } else if (parts[0].equalsIgnoreCase(Responses.CLUSTER_HEADER)) {
+                    cluster = parts[1].strip();
                 }
             }
             isOpenEnded = !hasLength && !isChunked;
@@ -100,6 +104,11 @@ final class HttpCall extends InputStream {
     /// Returns the `ETag` of the response without its quotes, or an empty string if the response has none.
     String revision() {
         return revision;
+    }
+
+    /// Returns the id of the cluster, or an empty string if the response does not name it.
+    String cluster() {
+        return cluster;
     }
 
     @Override

@@ -47,7 +47,7 @@ public final class Moment {
         try {
             return parse(text, HERE);
         } catch (IllegalArgumentException malformed) {
-            return Marks.read(client).find(text.strip()).orElseThrow(() -> malformed);
+            return Marks.read(client).select(text.strip()).orElseThrow(() -> malformed);
         }
     }
 
