@@ -1699,7 +1699,8 @@ components:
         names: {type: array, items: {type: string}, description: 'The names of the deleted files, if their directory still exists'}
     Moment:
       description: >-
-        A log index, an RFC 3339 time, or the word `deletion`, which restores what a directory had when it was last deleted
+        A log index, an RFC 3339 time, or the word `deletion`, which restores what a directory had when it was
+        last deleted
       type: [integer, string]
     Rewind:
       type: object
