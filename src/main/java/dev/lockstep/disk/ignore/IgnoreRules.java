@@ -15,9 +15,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.eclipse.jgit.ignore.FastIgnoreRule;
@@ -145,12 +147,15 @@ public final class IgnoreRules implements IgnoredPaths {
 
     /// Parses a rules file. Invalid lines are skipped and reported in [#problems].
     ///
-    /// @param text the whole file; if it is larger than [#BYTES_MAX], none of its rules apply
+    /// @param text the whole file. The lines beyond [#BYTES_MAX] are skipped, but the others still apply, so that
+    ///     a growing file never releases the paths that it has kept local
     public static IgnoreRules parse(Bytes text) {
-        if (text.size() > BYTES_MAX) {
-            return tooLarge();
-        }
-        String content = new String(SavedText.utf8(text).unsafeArray(), StandardCharsets.ISO_8859_1);
+        return parse(text, UnaryOperator.identity());
+    }
+
+    /// @param edit changes the result of [#usableLines] before it is parsed, and must keep its line numbers
+    public static IgnoreRules parse(Bytes text, UnaryOperator<String> edit) {
+        String content = edit.apply(usableLines(text));
         List<Rule> rules = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         int line = 0;
@@ -167,20 +172,24 @@ public final class IgnoreRules implements IgnoredPaths {
                 problems.add("line " + line + " is not a valid rule: " + shown(rule.bytes()));
             } else if (rules.size() >= RULES_MAX) {
                 problems.add("line " + line + " and all later lines are skipped: the limit is " + RULES_MAX + " rules");
-                break;
+                return new IgnoreRules(rules, problems);
             } else {
                 rules.add(rule);
                 rule.withoutInvisibleEnd().ifPresent(rules::add);
             }
         }
+        if (text.size() > BYTES_MAX) {
+            problems.add("line " + line + " and all later lines are skipped: the limit is " + BYTES_MAX + " bytes");
+        }
         return new IgnoreRules(rules, problems);
     }
 
-    /// Returns the result for a rules file that is too large. The result has no rules, and [#problems] reports
-    /// the reason.
-    public static IgnoreRules tooLarge() {
-        return new IgnoreRules(
-                List.of(), List.of("the file is larger than " + BYTES_MAX + " bytes, so none of its rules apply"));
+    /// Returns the lines that end within [#BYTES_MAX], with one character for each byte of their UTF-8 form.
+    public static String usableLines(Bytes text) {
+        boolean isCut = text.size() > BYTES_MAX;
+        Bytes usable = isCut ? Bytes.wrap(Arrays.copyOf(text.unsafeArray(), BYTES_MAX)) : text;
+        String content = new String(SavedText.utf8(usable).unsafeArray(), StandardCharsets.ISO_8859_1);
+        return isCut ? content.substring(0, content.lastIndexOf(content.contains("\n") ? '\n' : '\r') + 1) : content;
     }
 
     private static boolean isTooHard(String pattern) {

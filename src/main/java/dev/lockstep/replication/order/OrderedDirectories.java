@@ -4,9 +4,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.base.model.SavedText;
 import dev.lockstep.disk.ignore.IgnoreRules;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -89,16 +87,12 @@ public final class OrderedDirectories<D> {
         private static final Pattern WHOLE_FOLDER = Pattern.compile("(?<![^\\r\\n])[ \\t]*!?/[ \\t]*(?![^\\r\\n])");
 
         public static Listed parse(Bytes text) {
-            if (text.size() > IgnoreRules.BYTES_MAX) {
-                return new Listed(IgnoreRules.tooLarge(), Optional.empty());
-            }
-            Matcher lines =
-                    WHOLE_FOLDER.matcher(new String(SavedText.utf8(text).unsafeArray(), StandardCharsets.ISO_8859_1));
+            Matcher lines = WHOLE_FOLDER.matcher(IgnoreRules.usableLines(text));
             Optional<Boolean> whole = lines.results()
                     .reduce((_, last) -> last)
                     .map(line -> !line.group().contains("!"));
-            Bytes others = Bytes.wrap(lines.replaceAll("").getBytes(StandardCharsets.ISO_8859_1));
-            return new Listed(IgnoreRules.parse(others), whole);
+            return new Listed(
+                    IgnoreRules.parse(text, all -> WHOLE_FOLDER.matcher(all).replaceAll("")), whole);
         }
 
         /// Returns true if the directory is listed, false if a line with `!` excludes it, and empty if no line

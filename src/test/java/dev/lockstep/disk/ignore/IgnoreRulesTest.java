@@ -227,6 +227,20 @@ class IgnoreRulesTest {
         assertThat(many.isAny()).isTrue();
     }
 
+    @Test
+    void fileThatOutgrowsItsLimitKeepsTheRulesWithinTheLimit() {
+        String head = "secret.env\n#";
+        String text = head + "-".repeat(IgnoreRules.BYTES_MAX - head.length() - 2) + "\n*.log\n";
+
+        IgnoreRules rules = IgnoreRules.parse(Bytes.utf8(text));
+
+        assertThat(rules.isIgnored(RelativePath.of("secret.env"), false)).isTrue();
+        assertThat(rules.isIgnored(RelativePath.of("report"), false))
+                .as("the limit cuts the last rule after its asterisk")
+                .isFalse();
+        assertThat(rules.problems()).singleElement().asString().startsWith("line 3 and all later lines");
+    }
+
     /// A name that is crafted to be expensive to match must not make the matcher hang.
     @Test
     @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
