@@ -33,7 +33,8 @@ public final class LockLeases {
     /// How long a record or a holder has to be quiet before it is challenged.
     static final Duration CHALLENGE_AFTER = Duration.ofSeconds(6);
 
-    private static final Duration TOLERANCE_MAX = Duration.ofHours(1);
+    /// The day on which daylight saving time begins is an hour shorter, and a job may also start late.
+    private static final Duration TOLERANCE_MAX = Duration.ofMinutes(90);
 
     private final NodeId self;
     private final LongSupplier clock;

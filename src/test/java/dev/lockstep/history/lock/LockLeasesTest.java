@@ -25,8 +25,10 @@ final class LockLeasesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "PT24H, PT22H59M, true",
-        "PT24H, PT23H, false",
+        "PT24H, PT22H29M, true",
+        "PT24H, PT22H30M, false",
+        // A daily job on the day on which daylight saving time begins, after a start that was a second late.
+        "PT24H, PT22H59M59S, false",
         "PT10M, PT8M59S, true",
         "PT10M, PT9M, false",
         "PT10M, -PT1M, true",

@@ -26,7 +26,7 @@ public final class OnceCommand extends LockingCommand {
             required = true,
             paramLabel = "DURATION",
             description =
-                    "The period, such as 5m or 24h. A start counts for the period minus a tenth of it, or minus one hour if that is less.")
+                    "The period, such as 5m or 24h. A start counts for the period minus a tenth of it, or minus 90 minutes if that is less.")
     private String per = "";
 
     @Option(
