@@ -632,6 +632,7 @@ paths:
           headers:
             Lockstep-Index: {$ref: '#/components/headers/Lockstep-Index'}
             Lockstep-Cluster: {$ref: '#/components/headers/Lockstep-Cluster'}
+            Lockstep-Mode: {$ref: '#/components/headers/Lockstep-Mode'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Changes'}}}
         '410':
           description: >-
@@ -692,6 +693,7 @@ paths:
           headers:
             Lockstep-Cluster: {$ref: '#/components/headers/Lockstep-Cluster'}
             Lockstep-Index: {$ref: '#/components/headers/Lockstep-Index'}
+            Lockstep-Mode: {$ref: '#/components/headers/Lockstep-Mode'}
           content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/Entry'}}}
         '410': {$ref: '#/components/responses/Error', description: 'The journal is not complete since `at`'}
         '404': {$ref: '#/components/responses/Error', description: The path does not exist}
@@ -1472,6 +1474,7 @@ components:
   headers:
     Lockstep-Cluster: {schema: {type: string}, description: 'Identifies the cluster. It changes with `lockstep recover`, after which earlier log indexes must not be used'}
     Lockstep-Index: {schema: {type: integer}, description: The log index at which the data was read}
+    Lockstep-Mode: {schema: {type: string}, description: 'Only for a request with `Lockstep-Mirror`: the octal mode and the URL-encoded group that describe who can use the directory, given its parents in the folder'}
     ETag: {schema: {type: string}, description: 'The revision, in quotes'}
     Lockstep-Kind: {schema: {type: string, enum: [file, symlink]}, description: 'The type of the entry. For a symlink, the response body is the target of the link'}
     Lockstep-Unplaced: {schema: {type: integer}, description: The number of files that this node cannot write}
