@@ -30,6 +30,11 @@ public record Machine(Path proc, String fileNameEncoding) {
         return (int) Files.getAttribute(proc.resolve("self"), "unix:uid");
     }
 
+    /// Returns whether a user is root or runs this process. Such a user can do everything that this process can.
+    public boolean isSelfOrRoot(int user) throws IOException {
+        return user == 0 || user == user();
+    }
+
     /// Identifies a directory on this machine.
     ///
     /// @param device the device number of the directory's file system, which may change at a reboot

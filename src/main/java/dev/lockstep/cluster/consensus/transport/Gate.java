@@ -40,8 +40,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.stub.MetadataUtils;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Checks the sender and the receiver of every message on the peer port, because Ratis checks neither. Without
 /// this check, one node could be counted as two voters if another member's address pointed to that node. Two of
@@ -50,20 +48,17 @@ public final class Gate implements ServerInterceptor {
     private static final Metadata.Key<String> MEANT_FOR =
             Metadata.Key.of("lockstep-store", Metadata.ASCII_STRING_MARSHALLER);
     private static final Context.Key<Caller> CALLER = Context.key("caller");
-    private static final long WARN_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
-    private static final int WARNINGS_MAX = 256;
     /// How long this node remembers that a caller's Lockstep version is incompatible. A running member always
     /// calls again within this time, even after its last call was refused.
     private static final long MISFIT_NANOS = Duration.ofSeconds(30).toNanos();
     /// Delays the warning about an unknown key, because a new member may call before this node has learned that
     /// the caller has joined.
     private static final Executor NEWCOMERS = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
-    private static final Logger log = LoggerFactory.getLogger(Gate.class);
 
     private final Member self;
     private final PeerBuild build;
     private final boolean hasKeys;
-    private final Map<String, Long> warnedNanos = new ConcurrentHashMap<>();
+    private final RefusalLog refusals = new RefusalLog();
     /// The callers with an incompatible version, by node name.
     private final Map<String, IncompatiblePeer> misfits = new ConcurrentHashMap<>();
     private volatile @Nullable Predicate<StoreId> members;
@@ -191,11 +186,11 @@ public final class Gate implements ServerInterceptor {
         String who = caller.host()
                 + caller.store().map(store -> " with key " + store).orElse("");
         if (refusal.code() != ErrorCode.NOT_A_MEMBER) {
-            refused(who, why);
-        } else if (claimWarning(who, why)) {
+            refusals.refused(who, why);
+        } else if (refusals.claimWarning(who, why)) {
             NEWCOMERS.execute(() -> {
                 if (!isMember(caller)) {
-                    warn(who, why);
+                    refusals.warn(who, why);
                 }
             });
         }
@@ -210,26 +205,9 @@ public final class Gate implements ServerInterceptor {
         String why = "the wrong node answers at the address of the node with key " + meant;
         Predicate<StoreId> known = members;
         if (known == null || !meant.matches("[0-9a-f]{32}") || known.test(new StoreId(meant))) {
-            refused("node with key " + found, why);
+            refusals.refused("node with key " + found, why);
         }
         return why;
-    }
-
-    /// Logs a warning, at most once a minute for the same peer and reason.
-    private void refused(String who, String why) {
-        if (claimWarning(who, why)) {
-            warn(who, why);
-        }
-    }
-
-    private boolean claimWarning(String who, String why) {
-        long now = System.nanoTime();
-        warnedNanos.values().removeIf(before -> now - before > WARN_EVERY_NANOS);
-        return warnedNanos.size() < WARNINGS_MAX && warnedNanos.putIfAbsent(who + why, now) == null;
-    }
-
-    private static void warn(String who, String why) {
-        log.atWarn().addKeyValue("peer", who).addKeyValue("reason", why).log("a peer was refused");
     }
 
     private static Refused stranger(Caller caller) {

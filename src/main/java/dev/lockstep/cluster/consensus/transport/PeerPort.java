@@ -107,7 +107,9 @@ public final class PeerPort implements PeerCalls {
         this.gate = new Gate(self, build, key != null);
         this.tls = key == null ? null : PeerTls.of(key, gate);
         this.streams = new PeerStreams(gate, book, key == null ? null : new StreamEngines(key, gate), sent::add);
-        if (key != null) {
+        if (key == null) {
+            ListenerCheck.register();
+        } else {
             MemberUri.resolveBy(book);
         }
     }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// Opens and accepts separate connections for raw bytes between members, on the same port as the gRPC calls. A
 /// raw connection needs half as much CPU time as gRPC calls for the same data. A connection begins with
 /// [SharedPort#MARK], which the other side echoes. A TLS handshake follows, with the same keys as for calls,
-/// unless the cluster has no keys. Thread-safe.
+/// unless the cluster has no keys. In that case, [PeerUsers] checks both ends. Thread-safe.
 public final class PeerStreams implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
@@ -42,6 +42,7 @@ public final class PeerStreams implements AutoCloseable {
     private final AddressBook book;
     private final LongConsumer sent;
     private final @Nullable StreamEngines tls;
+    private final PeerUsers users = new PeerUsers();
     private final NioEventLoopGroup accepting = group("peer-accept", 1);
     private final NioEventLoopGroup calls = group("peer-call", 0);
     private final Semaphore permits = new Semaphore(ACCEPTED_MAX);
@@ -70,9 +71,21 @@ public final class PeerStreams implements AutoCloseable {
     }
 
     NettyServerBuilder shareOn(NettyServerBuilder builder) {
-        return builder.channelFactory(() -> new SharedPort(this::accept))
+        return builder.channelFactory(() -> new SharedPort(this::accept, this::isAdmitted))
                 .bossEventLoopGroup(accepting)
                 .workerEventLoopGroup(calls);
+    }
+
+    /// Decides about a new connection for calls or for a stream. With keys, the TLS handshake decides instead.
+    private boolean isAdmitted(SocketChannel socket) {
+        try {
+            if (tls == null) {
+                users.requireTrustedCaller(socket);
+            }
+            return true;
+        } catch (IOException refused) {
+            return false;
+        }
     }
 
     /// Sets the service for incoming streams. Until this method is called, incoming streams are closed
@@ -133,6 +146,10 @@ public final class PeerStreams implements AutoCloseable {
                             new InetSocketAddress(address.host(), address.port()),
                             Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
             greet(new PlainStream(socket, CONNECT_TIMEOUT));
+            if (tls == null) {
+                users.requireTrustedListener(
+                        (InetSocketAddress) socket.getRemoteAddress(), (InetSocketAddress) socket.getLocalAddress());
+            }
             Stream stream = tls == null ? plain : new SecureStream(plain, engine(tls, peer), _ -> {});
             isOpen = true;
             return stream;

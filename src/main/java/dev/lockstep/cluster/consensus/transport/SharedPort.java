@@ -5,6 +5,7 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOutboundBuffer;
@@ -19,17 +20,24 @@ final class SharedPort extends NioServerSocketChannel {
     static final byte MARK = 'L';
 
     private final Consumer<SocketChannel> marked;
+    private final Predicate<SocketChannel> isAdmitted;
 
     /// @param marked receives the connections that began with [#MARK], in non-blocking mode. The consumer is
     ///     called on a gRPC thread
-    SharedPort(Consumer<SocketChannel> marked) {
+    /// @param isAdmitted decides about each new connection before any byte is read or written
+    SharedPort(Consumer<SocketChannel> marked, Predicate<SocketChannel> isAdmitted) {
         this.marked = marked;
+        this.isAdmitted = isAdmitted;
     }
 
     @Override
     protected int doReadMessages(List<Object> accepted) throws Exception {
         SocketChannel socket = javaChannel().accept();
         if (socket == null) {
+            return 0;
+        }
+        if (!isAdmitted.test(socket)) {
+            socket.close();
             return 0;
         }
         accepted.add(new Connection(this, socket, marked));

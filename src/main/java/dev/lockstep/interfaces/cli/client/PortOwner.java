@@ -38,7 +38,7 @@ final class PortOwner {
     }
 
     private static boolean isTrusted(int user) throws IOException {
-        return user == 0 || user == (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") || isService(user);
+        return Machine.real().isSelfOrRoot(user) || isService(user);
     }
 
     private static boolean isService(int user) {

@@ -243,8 +243,7 @@ public record NodeConfig(
             requireLoopback(
                     what,
                     peer.getValue(),
-                    "nodes listed in --peers do not authenticate each other; to use several machines, start"
-                            + " with `lockstep init`");
+                    "nodes listed in --peers have no keys; to use several machines, start" + " with `lockstep init`");
             if (peer.getValue().port() == 0) {
                 throw new InvalidConfiguration(
                         what + " has port 0: specify a fixed port, so that the other nodes can connect");

@@ -21,6 +21,7 @@ import dev.lockstep.cluster.consensus.transport.PeerBuild;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
 import dev.lockstep.cluster.consensus.transport.PeerTls;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
+import dev.lockstep.cluster.consensus.transport.RefusalLog;
 import dev.lockstep.cluster.members.GeneratedKeys;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ final class GateIT {
     private Path home;
 
     private final ListAppender<ILoggingEvent> told = new ListAppender<>();
-    private final Logger log = (Logger) LoggerFactory.getLogger(Gate.class);
+    private final Logger log = (Logger) LoggerFactory.getLogger(RefusalLog.class);
 
     @BeforeEach
     void listen() {

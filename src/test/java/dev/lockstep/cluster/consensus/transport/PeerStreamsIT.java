@@ -103,7 +103,7 @@ final class PeerStreamsIT {
         List<Member> members = RatisCluster.members(3, keys);
         Member meant = new Member(
                 members.get(2).node(), members.get(2).store(), members.get(1).address());
-        Logger gate = (Logger) LoggerFactory.getLogger(Gate.class);
+        Logger gate = (Logger) LoggerFactory.getLogger(RefusalLog.class);
         ListAppender<ILoggingEvent> warnings = new ListAppender<>();
         warnings.start();
         gate.addAppender(warnings);
