@@ -83,7 +83,7 @@ final class LimitsIT {
     /// The setuid and setgid bits are not replicated in this cluster. Mode 000 is replicated if the node can
     /// still read the file. Otherwise, the node reports the file as unreadable.
     @Test
-    void restrictiveModesAreReplicatedButSetuidAndSetgidAreNot() throws Exception {
+    void restrictiveModesAreReplicatedButFilesLoseSetuidAndSetgid() throws Exception {
         Area area = SHARED.area();
         Shell.in(area.on(first), "printf s > s && printf r > r && printf n > n && mkdir d && printf in > d/f");
         cluster.awaitSame(SOON);
@@ -103,7 +103,7 @@ final class LimitsIT {
                     "the modes are set on " + node.id(),
                     SOON,
                     () -> Shell.in(area.on(node), "stat -c %a s r n d")
-                            .equals((isOrigin ? "6755\n400\n%s\n2750\n" : "755\n400\n%s\n750\n").formatted(closed)));
+                            .equals((isOrigin ? "6755\n400\n%s\n2750\n" : "755\n400\n%s\n2750\n").formatted(closed)));
         }
         cluster.awaitSame(SOON);
         area.write(second, "s", "edited");

@@ -126,6 +126,25 @@ final class OwnersIT {
         awaitStill(cluster);
     }
 
+    @Test
+    void restoredFileComesBackInItsPrivateDirectory() throws Exception {
+        Area area = SHARED.area();
+        Shell.in(
+                area.on(1),
+                "install -d -m 2750 -o www-data -g mail closed && mkdir closed/in && printf plan > closed/in/f");
+        area.awaitContent("closed/in/f", "plan");
+        Shell.in(area.on(1), "rm -r closed");
+        assertThat(cluster.node(1).httpApi().sync(true, SOON).statusCode()).isEqualTo(200);
+
+        Shell.Ended ended = Launch.command(
+                cluster.home(), "restore", "--api", cluster.node(2).http(), area.name() + "/closed/in/f");
+        assertThat(ended.code()).as(ended.output()).isZero();
+        area.awaitContent("closed/in/f", "plan");
+        for (Node node : cluster.nodes()) {
+            assertThat(Shell.in(area.on(node), "stat -c '%a %U:%G' closed")).isEqualTo("2750 www-data:mail\n");
+        }
+    }
+
     /// Only node3 has the capabilities to change the owner of a file. On node1 and node2, a file can therefore
     /// have the wrong owner. These nodes must not replicate the wrong owner as a local change.
     @Test

@@ -192,6 +192,55 @@ final class RollingUpgradeIT {
         }
     }
 
+    /// Root has deployed a site on node1, into a directory of the web server.
+    @Test
+    void upgradeClosesWhatThePreviousReleaseHasOpened() throws Exception {
+        assumeTrue("root".equals(System.getProperty("user.name")), "only root may work as several users");
+        try (LocalCluster cluster = LocalCluster.planned(3).embedding(1, 2, 3)) {
+            for (Node node : cluster.nodes()) {
+                node.startUnder(previousRelease());
+            }
+            cluster.startAll();
+            Shell.in(cluster.node(1).folder(), """
+                    install -d -o www-data -g www-data site && cd site
+                    mkdir uploads && echo page > index.html
+                    install -m 600 /dev/null key && install -m 640 -g staff /dev/null config && mkdir -m 700 private
+                    install -d -m 2770 -g staff team && install -d -m 1777 drop
+                    install -m 600 /dev/null listed && setfacl -m "$(seq -s, -f u:%g:r 3000 3099)" listed
+                    """);
+            assertThat(cluster.node(1).httpApi().sync(true, SOON).statusCode()).isEqualTo(200);
+            assertThat(Shell.in(cluster.node(2).folder(), "stat -c %U site/key"))
+                    .isEqualTo("www-data\n");
+
+            for (Node node : cluster.nodes().reversed()) {
+                node.term();
+                cluster.startAll();
+            }
+            cluster.awaitNewestFormat();
+
+            for (Node node : cluster.nodes()) {
+                Path site = node.folder().resolve("site");
+                Await.assertedByCommand(
+                        "the leaks are closed on " + node.id(),
+                        SOON,
+                        () -> assertThat(
+                                        Shell.in(
+                                                site,
+                                                "stat -c '%n %a %U:%G' key config private team drop; getfacl -c listed | grep -c ^user:3"))
+                                .isEqualTo("""
+                                key 600 root:root
+                                config 640 root:staff
+                                private 700 root:root
+                                team 2770 root:staff
+                                drop 1777 root:root
+                                100
+                                """));
+                assertThat(Shell.in(site, "stat -c %U uploads index.html").lines())
+                        .containsOnly(node == cluster.node(1) ? "root" : "www-data");
+            }
+        }
+    }
+
     private static void log(Node node, Map<String, StringBuilder> logs) {
         StringBuilder text = Objects.requireNonNull(logs.get(node.id() + ".log"));
         String line = "line at " + text.length() + "\n";

@@ -157,6 +157,12 @@ final class ClusterSimulationTest {
     }
 
     @Test
+    void unknownAccountsGetASubstituteUntilTheyExist() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED / 5, seed -> SimulatedOwners.withMissingAccounts(ScriptWriter.ofOneWriter(seed))))
+                .isEmpty();
+    }
+
+    @Test
     void remoteChownIsNotMistakenForALocalEdit() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 5, seed -> SimulatedOwners.addedTo(ScriptWriter.ofOneWriter(seed))))
                 .isEmpty();

@@ -19,7 +19,9 @@ import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.ignore.IgnoreRules;
+import dev.lockstep.disk.owners.OwnerRules;
 import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.disk.owners.Precedent;
 import dev.lockstep.replication.replica.ReplicaStatus;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.io.IOException;
@@ -35,7 +37,7 @@ import java.util.function.Predicate;
 
 /// Checks the main invariants at the end of a run, when all faults have been lifted and the cluster is idle.
 final class Oracle {
-    private static final Owners OWNERS = new Owners(() -> 0, () -> false);
+    private static final Owners OWNERS = new Owners(() -> 0, OwnerRules.BY_NAME);
 
     /// A node halts its deletions only if more entries than this are missing, see `docs/backup.md`.
     private static final int MASS_DELETION = 100;
@@ -278,20 +280,21 @@ final class Oracle {
     private static Stamp given(Attributes attributes) {
         Stamp before = new Stamp(Kind.FILE, 1, 1, 0, 0, 0, 0, 0, 1, 0, 0).having("");
         try {
-            return OWNERS.give(attributes, before, before, new EntryPermissions() {
-                @Override
-                public boolean chown(int owner, int group) {
-                    return true;
-                }
+            return OWNERS.grants()
+                    .give(attributes, before, Precedent.ofDirectory(before, null), new EntryPermissions() {
+                        @Override
+                        public boolean chown(int owner, int group) {
+                            return true;
+                        }
 
-                @Override
-                public void setMode(int mode) {}
+                        @Override
+                        public void setMode(int mode) {}
 
-                @Override
-                public boolean setLists(int mode, String lists) {
-                    return true;
-                }
-            });
+                        @Override
+                        public boolean setLists(int mode, String lists) {
+                            return true;
+                        }
+                    });
         } catch (FolderException impossible) {
             throw new IllegalStateException(impossible);
         }

@@ -170,6 +170,9 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         /// An administrator runs `lockstep owners numbers`, and repeats the command until it is committed.
         record OwnersByNumber() implements Happening {}
 
+        /// An administrator creates or deletes the accounts `daemon` and `bin` on a machine.
+        record KnowsAccounts(int machine, boolean isKnown) implements Happening {}
+
         /// The nodes ask the cluster to replicate extended attributes, until that is committed.
         record ReplicatesAttributes() implements Happening {}
 

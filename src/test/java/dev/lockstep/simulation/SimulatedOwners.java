@@ -6,28 +6,40 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
+import dev.lockstep.disk.owners.MachineAccounts;
+import dev.lockstep.disk.owners.TestAccounts;
 import dev.lockstep.simulation.Script.Happening;
 import dev.lockstep.simulation.SimulatedDisk.Inode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.LongStream;
 
-/// Tests numeric owners. This class adds ownership changes to a script, switches the cluster to numeric owners,
-/// and checks the folders at the end of the run.
+/// Tests owners. This class adds ownership changes to a script, and either switches the cluster to numeric owners
+/// or lets the machines know different accounts. It checks the folders at the end of the run.
 final class SimulatedOwners {
     /// The user and group IDs that programs set: root, an ID that has a name, and an ID that has no name.
     private static final int[] IDS = {0, 0, 1, 987_654};
 
     private static final int[] MODES = {02775, 01777, 03770, 0750, 06755};
+    private static final int SUBSTITUTE = 65_527;
     private static final Duration RETRY = Duration.ofMillis(50);
     /// The time by which all steps of the script are postponed. This lets the cluster switch to numeric owners
     /// before any program starts.
     private static final long HEAD_START_NANOS = Duration.ofSeconds(3).toNanos();
 
+    /// The time that a node needs to notice a new account and to correct its files.
+    private static final long CORRECTION_NANOS = Duration.ofSeconds(20).toNanos();
+
+    private static final List<String> ACCOUNTS = List.of("root", "daemon", "bin");
+
     private final Simulation simulation;
+    private final Map<Integer, TestAccounts> accounts = new HashMap<>();
 
     SimulatedOwners(Simulation simulation) {
         this.simulation = simulation;
@@ -38,6 +50,33 @@ final class SimulatedOwners {
     /// running.
     static Script addedTo(Script script) {
         Random random = new Random(script.setting().seed() * 31 + 15);
+        List<Script.Line> lines = withChanges(script, random);
+        long atNanos = isAgreedFirst(script)
+                ? 0
+                : lines.get(random.nextInt(lines.size())).atNanos();
+        lines.add(new Script.Line(atNanos, new Happening.OwnersByNumber()));
+        return script.with(lines);
+    }
+
+    /// Returns the script with added programs that set owners and special mode bits, in a cluster that replicates
+    /// names. Machines without programs lack the accounts at first. Half of them get the accounts at some moment.
+    static Script withMissingAccounts(Script script) {
+        Random random = new Random(script.setting().seed() * 31 + 17);
+        List<Script.Line> lines = withChanges(script, random);
+        long endNanos = lines.stream().mapToLong(Script.Line::atNanos).max().orElseThrow();
+        for (int machine = 1; machine <= script.setting().machines(); machine++) {
+            if (machine != LoneWriter.MACHINE) {
+                boolean isKnown = random.nextBoolean();
+                lines.add(new Script.Line(0, new Happening.KnowsAccounts(machine, false)));
+                lines.add(
+                        new Script.Line(1 + random.nextLong(endNanos), new Happening.KnowsAccounts(machine, isKnown)));
+                lines.add(new Script.Line(endNanos + CORRECTION_NANOS, new Happening.KnowsAccounts(machine, isKnown)));
+            }
+        }
+        return script.with(lines);
+    }
+
+    private static List<Script.Line> withChanges(Script script, Random random) {
         List<Script.Line> lines = new ArrayList<>();
         for (Script.Line line : script.lines()) {
             long atNanos = line.atNanos() + HEAD_START_NANOS;
@@ -50,11 +89,26 @@ final class SimulatedOwners {
                         .ifPresent(added -> lines.add(new Script.Line(laterNanos, added)));
             }
         }
-        long atNanos = isAgreedFirst(script)
-                ? 0
-                : lines.get(random.nextInt(lines.size())).atNanos();
-        lines.add(new Script.Line(atNanos, new Happening.OwnersByNumber()));
-        return script.with(lines);
+        return lines;
+    }
+
+    MachineAccounts accounts(int machine) {
+        return known(machine).forBoth();
+    }
+
+    private TestAccounts known(int machine) {
+        return accounts.computeIfAbsent(
+                machine, _ -> new TestAccounts().add("daemon", 1).add("bin", 2));
+    }
+
+    void know(int machine, boolean isKnown) {
+        for (String name : ACCOUNTS.subList(1, ACCOUNTS.size())) {
+            if (isKnown) {
+                known(machine).add(name, ACCOUNTS.indexOf(name));
+            } else {
+                known(machine).remove(name);
+            }
+        }
     }
 
     private static boolean isAgreedFirst(Script script) {
@@ -101,6 +155,9 @@ final class SimulatedOwners {
     /// Checks the owners and mode bits in all folders. Call this after [Oracle] has checked that all trees are
     /// equal.
     void judge(Script script) {
+        if (script.lines().stream().anyMatch(line -> line.happening() instanceof Happening.KnowsAccounts)) {
+            judgeNames();
+        }
         if (script.lines().stream().noneMatch(line -> line.happening() instanceof Happening.OwnersByNumber)) {
             return;
         }
@@ -126,6 +183,36 @@ final class SimulatedOwners {
         if (script.isOfOneWriter()) {
             requireNoOtherProposer();
         }
+    }
+
+    /// Checks that every copy has the owner, group and special mode bits of the only writer's original, or the
+    /// substitute for an account that its machine lacks.
+    private void judgeNames() {
+        SimulatedMachine writer = simulation.machine(LoneWriter.MACHINE);
+        for (SimulatedMachine machine : simulation.machines()) {
+            boolean isKnown = known(machine.number()).ids().containsKey("daemon");
+            IntUnaryOperator here = id -> id == 1 && !isKnown ? SUBSTITUTE : id;
+            Oracle.eachFile(machine.folder(), RelativePath.ROOT, (path, copy) -> {
+                Inode original = writer.disk().findOrNull(writer.folder(), path);
+                if (original != null
+                        && (copy.owner != here.applyAsInt(original.owner)
+                                || copy.group != here.applyAsInt(original.group)
+                                || copy.stamp().directoryBits()
+                                        != original.stamp().directoryBits())) {
+                    simulation.violation("node %d has at %s: %o %d:%d, and the original is %o %d:%d"
+                            .formatted(
+                                    machine.number(),
+                                    path,
+                                    copy.mode,
+                                    copy.owner,
+                                    copy.group,
+                                    original.mode,
+                                    original.owner,
+                                    original.group));
+                }
+            });
+        }
+        requireNoOtherProposer();
     }
 
     /// Returns whether the inode has the owner, group and special mode bits of its catalog entry. The entry of a

@@ -177,7 +177,8 @@ final class SimulatedProcess implements DiskProcess {
                         directory -> {},
                         directory -> watch().watchEmpty(directory),
                         directory -> watch().refresh(directory)),
-                simulation.thresholds(simulation.hasRescans() ? RESCAN_EVERY : Duration.ofDays(1)));
+                simulation.thresholds(simulation.hasRescans() ? RESCAN_EVERY : Duration.ofDays(1)),
+                simulation.owners().accounts(machine.number()));
     }
 
     private void applied(long logIndex) {

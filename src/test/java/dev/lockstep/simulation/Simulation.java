@@ -400,6 +400,7 @@ final class Simulation {
             case Script.Happening.WritesFail(int machine, long fileBytesMax) ->
                 machine(machine).diskSpace().limitFiles(fileBytesMax);
             case Script.Happening.IsFinal(int machine) -> finalTree = new Oracle(this).tree(machine(machine));
+            case Script.Happening.KnowsAccounts(int machine, boolean isKnown) -> owners.know(machine, isKnown);
             case Script.Happening.OwnersByNumber() -> owners.agree(new Command.UseOwnerNumbers());
             case Script.Happening.ReplicatesAttributes() -> owners.agree(SimulatedOffices.AGREEMENT);
             case Script.Happening.Locks run -> Objects.requireNonNull(locks).start(run);
@@ -506,6 +507,10 @@ final class Simulation {
 
     SimulatedLog log() {
         return log;
+    }
+
+    SimulatedOwners owners() {
+        return owners;
     }
 
     Ledger ledger() {

@@ -4,24 +4,32 @@ import org.jspecify.annotations.Nullable;
 
 /// The replicated metadata of a file, directory or symlink.
 ///
-/// @param mode the permission bits, 0 to 0777, and always 0777 for symlinks. If the cluster replicates numeric
-///     user ids, a directory can also have the setgid and sticky bits. The setuid bit is never replicated
+/// @param mode the permission bits, 0 to 0777, and always 0777 for symlinks. A directory can also have the setgid
+///     and sticky bits. The setuid bit is never replicated
 /// @param mtimeNanos the modification time in nanoseconds since 1970, which may be negative; 0 for directories
-/// @param owner a user name, or a numeric id such as `+1001`; if empty, each node chooses the owner
+/// @param owner a user name, or a numeric id such as `+1001`; if empty, the entry gets the owner of its
+///     directory
 /// @param group a group name or id, in the same form as `owner`; access control lists may follow the name
 /// @param extended the extended attributes; empty for symlinks, and unless the cluster replicates them
 public record Attributes(int mode, long mtimeNanos, String owner, String group, ExtendedAttributes extended) {
     public static final int MODE_MASK = 0777;
-    /// The setgid and sticky bits.
-    public static final int DIRECTORY_BITS = 03000;
+    public static final int SETGID = 02000;
+    public static final int STICKY = 01000;
+    public static final int DIRECTORY_BITS = SETGID | STICKY;
+    /// The replicated name of the user and of the group with the id 0.
+    public static final String ROOT = "root";
 
     private static final int NAME_CHARS_MAX = 255;
+    /// The limit on the group with its access control lists. Linux limits each list to 8,191 entries.
+    private static final int GROUP_BYTES_MAX = 448 << 10;
+
+    private static final int EVERYBODY_READS = 044;
 
     public Attributes {
         if ((mode & ~(MODE_MASK | DIRECTORY_BITS)) != 0) {
             throw new IllegalArgumentException("invalid permission bits: " + Integer.toOctalString(mode));
         }
-        if (!isName(owner) || !isName(group)) {
+        if (!isName(owner) || !isGroupField(group)) {
             throw new IllegalArgumentException("the name of the user or group is not valid");
         }
     }
@@ -43,9 +51,29 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group, 
         return new Attributes(mode, newMtimeNanos, owner, group, extended);
     }
 
+    /// Whether somebody other than the owner may not read the entry.
+    public boolean isPrivate() {
+        return (mode & EVERYBODY_READS) != EVERYBODY_READS;
+    }
+
+    /// Whether the mode, the owner, the group and the access control lists are the same as in `other`.
+    public boolean isAllowedAs(Attributes other) {
+        return mode == other.mode && owner.equals(other.owner) && group.equals(other.group);
+    }
+
     /// Returns the attributes with which this old version replaces an entry that has the attributes `live`.
     public Attributes restoredOver(Attributes live) {
         return with(extended.restoredOver(live.extended));
+    }
+
+    /// Returns the size of the parts that can be large: the extended attributes, and long access control lists.
+    public int variableBytes() {
+        return extended.encoded().size() + listBytes(group);
+    }
+
+    /// Returns the size of a `group` field that has long access control lists, and 0 for any other.
+    public static int listBytes(String group) {
+        return group.length() <= NAME_CHARS_MAX ? 0 : Bytes.utf8(group).size();
     }
 
     public Attributes with(ExtendedAttributes newExtended) {
@@ -75,11 +103,21 @@ public record Attributes(int mode, long mtimeNanos, String owner, String group, 
     }
 
     public static boolean isName(String text) {
-        boolean isName = text.length() <= NAME_CHARS_MAX;
-        for (int i = 0; isName && i < text.length(); i++) {
-            isName = !Character.isISOControl(text.charAt(i));
+        return text.length() <= NAME_CHARS_MAX && isPrintable(text);
+    }
+
+    /// Whether the text can be the `group` of attributes. Log formats before 8 allow only what [#isName] does.
+    public static boolean isGroupField(String text) {
+        return listBytes(text) <= GROUP_BYTES_MAX && isPrintable(text);
+    }
+
+    private static boolean isPrintable(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isISOControl(text.charAt(i))) {
+                return false;
+            }
         }
-        return isName;
+        return true;
     }
 
     /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1 compiler.

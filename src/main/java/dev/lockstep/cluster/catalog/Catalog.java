@@ -40,6 +40,7 @@ import dev.lockstep.cluster.catalog.records.VoterRemoval;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 import dev.lockstep.disk.index.Workspace;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -577,8 +578,7 @@ public final class Catalog implements AutoCloseable {
             throw new UnknownFormat(logIndex, format, CommandCodec.FORMAT);
         }
         if (format > highestFormat) {
-            commit(new OrderedStore.Batch().put(Keys.FORMAT, Bytes.wrap(new byte[] {(byte) format})), summary);
-            highestFormat = format;
+            raiseFormat(format, logIndex);
         }
         CommandCodec.@Nullable Decoded decoded =
                 CommandCodec.decoded(command, sent).orElse(null);
@@ -732,6 +732,22 @@ public final class Catalog implements AutoCloseable {
     /// Returns the last applied log index, or 0 if nothing was applied. Any thread may call this.
     public long appliedIndex() {
         return summary.appliedIndex();
+    }
+
+    private void raiseFormat(int format, long logIndex) {
+        OrderedStore.Batch batch = new OrderedStore.Batch().put(Keys.FORMAT, Bytes.wrap(new byte[] {(byte) format}));
+        if (format >= CommandCodec.ALL_OWNERS && highestFormat < CommandCodec.ALL_OWNERS) {
+            batch.put(
+                    Keys.OWNERS_SINCE,
+                    Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(logIndex).array()));
+        }
+        commit(batch, summary);
+        highestFormat = format;
+    }
+
+    /// Returns whether an access control list may have any length. This method is thread-safe.
+    public boolean hasLongLists() {
+        return clusterFormat() >= CommandCodec.LONG_LISTS;
     }
 
     /// Returns whether [Command.UseOwnerNumbers] was applied. This method is thread-safe and takes no lock.

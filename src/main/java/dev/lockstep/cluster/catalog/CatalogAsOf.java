@@ -39,6 +39,7 @@ public final class CatalogAsOf {
     private final long since;
     private final boolean isThinned;
     private final boolean hasImages;
+    private final OldPermissions permissions;
 
     /// The entries that changed after the log index `since`. Each entry id maps to the position of the journal
     /// record that describes the first of those changes.
@@ -54,6 +55,7 @@ public final class CatalogAsOf {
             Catalog.View now, long since, @Nullable NodeId node, Predicate<JournalLine> only, Workspace.Scope scope) {
         this.now = now;
         this.since = since;
+        this.permissions = new OldPermissions(now);
         this.hasImages = now.format() >= CommandCodec.DATABASES;
         this.isThinned = since < now.journalSince();
         this.undone = scope.map(Codec.ENTRY, Codec.REVISION);
@@ -181,6 +183,7 @@ public final class CatalogAsOf {
         }
         return Journal.before(stored)
                 .map(entry -> hasImages ? withKeptImage(entry) : entry)
+                .map(permissions::completed)
                 .orElse(null);
     }
 

@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.catalog;
 
+import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
@@ -9,6 +10,7 @@ import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.records.CatalogName;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HistoryLimits;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.catalog.records.Keys;
@@ -38,6 +40,7 @@ final class Draft {
 
     private final OrderedStore.Records stored;
     private final Summary before;
+    private final DeletedDirectories deletedDirectories;
     private final Map<EntryId, Optional<Stored>> known = new HashMap<>();
 
     private NavigableMap<EntryId, Optional<Entry>> entries = new TreeMap<>();
@@ -58,6 +61,7 @@ final class Draft {
     Draft(OrderedStore.Records stored, Summary before) {
         this.stored = stored;
         this.before = before;
+        deletedDirectories = new DeletedDirectories(stored);
         nextId = before.nextId();
     }
 
@@ -152,6 +156,15 @@ final class Draft {
         noteSuperseded(entry, null);
         noteStep(entry, null, what);
         entries.put(entry.id(), Optional.empty());
+        if (entry.content().isDirectory() && format() >= CommandCodec.DELETED_DIRECTORIES) {
+            deletedDirectories.add(entry);
+        }
+    }
+
+    /// Returns the attributes that a directory has, or had when it was deleted.
+    Attributes directoryAttributes(EntryId id) {
+        Entry alive = entry(id);
+        return alive != null && alive.content().isDirectory() ? alive.attributes() : deletedDirectories.attributes(id);
     }
 
     /// Adds a version to the history of a path, without adding an entry to the tree.
@@ -258,6 +271,7 @@ final class Draft {
             Bytes key = Keys.child(link.getKey());
             link.getValue().ifPresentOrElse(id -> batch.put(key, Keys.value(id)), () -> batch.delete(key));
         }
+        deletedDirectories.write(batch);
         long history = new History(stored, bounds, before).write(finished, steps, batch);
         return tally.summary(logIndex, nextId, history, before.journal());
     }

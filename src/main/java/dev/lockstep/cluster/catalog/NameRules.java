@@ -51,14 +51,23 @@ final class NameRules {
     /// directory even if that directory was renamed.
     ///
     /// The remaining directories are looked up by name. Either the proposer did not know their ids yet, or
-    /// another node has deleted them. A missing directory is created with default attributes, so that a
-    /// concurrent deletion of a directory cannot discard a new file in it.
+    /// another node has deleted them. A missing directory is created, so that a concurrent deletion of a directory
+    /// cannot discard a new file in it. It gets the owner and permissions of the directory that the proposer knew.
     CatalogName reach(EntryPath entryPath) {
+        return reach(entryPath, lastKnown(entryPath.ancestors()));
+    }
+
+    /// Like [#reach], but does not follow directories that were renamed.
+    CatalogName reachByNames(EntryPath entryPath) {
+        return reach(entryPath, -1);
+    }
+
+    /// @param known the position of the parent directory at which the resolution starts; -1 for the root
+    private CatalogName reach(EntryPath entryPath, int known) {
         List<EntryPath.Ancestor> steps = entryPath.ancestors();
-        int known = lastKnown(steps);
         EntryId directory = known < 0 ? EntryId.ROOT : steps.get(known).id();
         for (EntryPath.Ancestor step : steps.subList(known + 1, steps.size())) {
-            directory = enter(new CatalogName(directory, step.name()));
+            directory = enter(new CatalogName(directory, step.name()), step);
         }
         return new CatalogName(directory, entryPath.name());
     }
@@ -124,7 +133,7 @@ final class NameRules {
     ///
     /// Another node may have created a file or symlink with the same name. The directory is needed for the
     /// entries below it, so the file or symlink is moved to a conflict name. Its id and content do not change.
-    private EntryId enter(CatalogName catalogName) {
+    private EntryId enter(CatalogName catalogName, EntryPath.Ancestor step) {
         Entry resident = tree.child(catalogName);
         if (resident != null && resident.content().isDirectory()) {
             return resident.id();
@@ -132,7 +141,10 @@ final class NameRules {
         if (resident != null) {
             stepAside(resident);
         }
-        return create(catalogName, new Content.Directory(), NEW_DIRECTORY).id();
+        Attributes attributes = step.isKnown() && tree.format() >= CommandCodec.DELETED_DIRECTORIES
+                ? tree.directoryAttributes(step.id())
+                : NEW_DIRECTORY;
+        return create(catalogName, new Content.Directory(), attributes).id();
     }
 
     Entry create(CatalogName catalogName, Content content, Attributes attributes) {

@@ -151,8 +151,7 @@ final class Rules {
             }
         }
         boolean isDirectoryDiscarded = isDiscarded(put, () -> names.destination(put.entryPath()));
-        return create(
-                put, isDirectoryDiscarded ? EntryPath.byNames(put.entryPath().path()) : put.entryPath());
+        return create(put, isDirectoryDiscarded ? names.reachByNames(put.entryPath()) : names.reach(put.entryPath()));
     }
 
     /// Decides the image of a SQLite database. If it is accepted, the companions that an older release has
@@ -219,8 +218,7 @@ final class Rules {
     /// directory.
     ///
     /// In all other cases the existing entry keeps the name, and the new file or symlink loses the conflict.
-    private Outcome create(Change.Put put, EntryPath entryPath) {
-        CatalogName catalogName = names.reach(entryPath);
+    private Outcome create(Change.Put put, CatalogName catalogName) {
         Entry resident = tree.child(catalogName);
         if (resident != null) {
             if (resident.content().equals(put.content())) {

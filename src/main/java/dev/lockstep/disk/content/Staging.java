@@ -23,6 +23,7 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.disk.owners.Precedent;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -97,10 +98,11 @@ public final class Staging {
     ///
     /// @param to the target location in the folder
     /// @param old describes the file that is at the target, or is null if the target does not exist
-    /// @param like supplies the fallback owner, which is used if the replicated owner cannot be set
+    /// @param like the file that is replaced, or the directory of a new file
     /// @return null if the content must be fetched or copied first; see [#takeWanted]
-    public @Nullable Staged stage(Entry entry, Location to, @Nullable IndexRecord old, Stamp like) throws IOException {
-        kept = old == null ? label(to, like) : localOnly(to, old);
+    public @Nullable Staged stage(Entry entry, Location to, @Nullable IndexRecord old, Precedent like)
+            throws IOException {
+        kept = old == null ? label(to, like.stamp()) : localOnly(to, old);
         Content replaced = old == null ? null : old.content();
         Revision base = old == null ? Revision.NONE : old.revision();
         Staged staged = stageOnce(entry, to, replaced, base, like);
@@ -137,12 +139,12 @@ public final class Staging {
         return index.record(new Inode(made.device(), made.inode(), made.birthNanos(), 0)) != null;
     }
 
-    private @Nullable Staged stageOnce(Entry entry, Location to, @Nullable Content replaced, Revision base, Stamp like)
-            throws IOException {
+    private @Nullable Staged stageOnce(
+            Entry entry, Location to, @Nullable Content replaced, Revision base, Precedent like) throws IOException {
         String expected = replaced == null ? StagedName.NOTHING : StagedName.print(replaced);
         String placed = StagedName.print(entry.content());
         StagedName name = StagedName.place(entry.id(), base, expected, entry.revision(), placed, nextUnique());
-        Location at = directory(to, like.device()).child(name.toName());
+        Location at = directory(to, like.stamp().device()).child(name.toName());
         return switch (entry.content()) {
             case Content.File file -> stageFile(entry, file, at, replaced != null, like);
             case Content.Symlink link -> {
@@ -216,7 +218,7 @@ public final class Staging {
         return new StagedName.Unique(incarnation, ++count);
     }
 
-    private @Nullable Staged stageFile(Entry entry, Content.File file, Location at, boolean isExchanged, Stamp like)
+    private @Nullable Staged stageFile(Entry entry, Content.File file, Location at, boolean isExchanged, Precedent like)
             throws IOException {
         Bytes inline = contents.inline().get(file.digest());
         boolean isBeside = at.directory().equals(beside);
@@ -305,7 +307,7 @@ public final class Staging {
         return taken;
     }
 
-    private @Nullable Stamp write(Entry entry, Content.File file, @Nullable Bytes inline, Location at, Stamp like)
+    private @Nullable Stamp write(Entry entry, Content.File file, @Nullable Bytes inline, Location at, Precedent like)
             throws IOException {
         boolean isWritten = false;
         try (FileHandle target = at.root().createExclusive(at.path(), 0600)) {
@@ -330,7 +332,7 @@ public final class Staging {
         return !isExchanged && (entry.attributes().mode() & EXECUTABLE) == 0;
     }
 
-    private Staged writeOpen(Entry entry, Bytes inline, Location at, Stamp like) throws IOException {
+    private Staged writeOpen(Entry entry, Bytes inline, Location at, Precedent like) throws IOException {
         FileHandle target = at.root().createExclusive(at.path(), 0600);
         try {
             target.write(inline.buffer(), 0);
@@ -343,7 +345,7 @@ public final class Staging {
     }
 
     /// Applies the replicated attributes to a downloaded file, unless the file already has these attributes.
-    private Staged adopt(Entry entry, Location at, boolean isExchanged, Stamp like) throws IOException {
+    private Staged adopt(Entry entry, Location at, boolean isExchanged, Precedent like) throws IOException {
         // A read-only file cannot be opened for writing.
         FileHandle file =
                 staysOpen(entry, isExchanged) ? Io.orNull(() -> at.root().openWrite(at.path())) : null;
@@ -354,7 +356,7 @@ public final class Staging {
             Stamp stamp = owners.xattrs().stamp(file);
             if (!kept.isEmpty()
                     || !entry.attributes().extended().isEmpty()
-                    || !owners.isGiven(entry.attributes(), stamp, like)) {
+                    || !owners.grants().isGiven(entry.attributes(), stamp, like)) {
                 stamp = finish(entry, file, stamp, like);
             }
             return new Staged(at, stamp, true, file);
@@ -364,7 +366,7 @@ public final class Staging {
         }
     }
 
-    private Stamp finish(Entry entry, FileHandle target, Stamp like) throws IOException {
+    private Stamp finish(Entry entry, FileHandle target, Precedent like) throws IOException {
         made = made == null ? target.stampWithLists() : made;
         return finish(entry, target, made, like);
     }
@@ -372,9 +374,9 @@ public final class Staging {
     /// Applies the replicated attributes to an open file, and returns the new stat data.
     ///
     /// @param now the current owner, group and ACLs of the file
-    private Stamp finish(Entry entry, FileHandle target, Stamp now, Stamp like) throws IOException {
+    private Stamp finish(Entry entry, FileHandle target, Stamp now, Precedent like) throws IOException {
         giveExtended(entry, now, target);
-        Stamp given = owners.give(entry.attributes(), now, like, target);
+        Stamp given = owners.grants().give(entry.attributes(), now, like, target);
         target.setMtime(entry.attributes().mtimeNanos());
         FailPoint.STAGING_WRITTEN.pass();
         boolean isPlain = "".equals(given.lists()) && owners.xattrs().selection() == AttributeSelection.NONE;
@@ -386,11 +388,11 @@ public final class Staging {
         owners.xattrs().give(ExtendedAttributes.NONE, entry.attributes().extended(), now, permissions);
     }
 
-    private Stamp give(Entry entry, Location at, Stamp like) throws IOException {
+    private Stamp give(Entry entry, Location at, Precedent like) throws IOException {
         Stamp now = stamp(at);
         EntryPermissions permissions = at.root().rights(at.path(), now);
         giveExtended(entry, now, permissions);
-        owners.give(entry.attributes(), now, like, permissions);
+        owners.grants().give(entry.attributes(), now, like, permissions);
         at.root().setMtime(at.path(), entry.attributes().mtimeNanos());
         return stamp(at);
     }

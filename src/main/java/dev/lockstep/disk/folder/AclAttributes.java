@@ -7,6 +7,7 @@ import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.disk.linux.Scratch;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.Set;
 
 /// Reads and writes the extended attributes that contain access control lists (linux/posix_acl_xattr.h).
 final class AclAttributes {
@@ -14,6 +15,9 @@ final class AclAttributes {
     private static final MemorySegment DEFAULT = Arena.global().allocateFrom("system.posix_acl_default");
     /// The errno ERANGE, which means that the buffer is too small.
     private static final int TOO_SMALL = 34;
+
+    /// The errors with which file systems refuse a list that they cannot hold: E2BIG, ENOSPC and ERANGE.
+    private static final Set<Integer> TOO_LONG = Set.of(7, 28, TOO_SMALL);
 
     private AclAttributes() {}
 
@@ -62,6 +66,7 @@ final class AclAttributes {
             throws FolderException {
         MemorySegment value = MemorySegment.ofBuffer(list.encode());
         long done = set.on(name.address(), scratch.io().copyFrom(value).address(), value.byteSize());
-        return NativeFolderRoot.isAllowed(done, "set access control list of", path);
+        boolean isTooLong = !list.named().isEmpty() && TOO_LONG.contains((int) -done);
+        return !isTooLong && NativeFolderRoot.isAllowed(done, "set access control list of", path);
     }
 }

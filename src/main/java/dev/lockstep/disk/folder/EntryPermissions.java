@@ -21,8 +21,7 @@ public interface EntryPermissions {
     /// Sets the mode, and replaces all access control lists.
     ///
     /// @param lists the lists in the text form of `Stamp.lists`
-    /// @return false if nothing was changed, because permission was denied or the file system does not support
-    ///     lists
+    /// @return false if permission was denied, or if the file system cannot hold the lists
     boolean setLists(int mode, String lists) throws FolderException;
 
     /// Sets the setgid and sticky bits of a directory. Call this last, because changing the mode can clear the

@@ -42,6 +42,9 @@ public final class FolderIndex implements AutoCloseable {
     /// size. The totals are not stored if the folder has hard links, or several local files for one catalog
     /// entry. Release 1.0.0 uses only the first total, and removes the key at startup.
     private static final byte[] RECORD_COUNT = {'n'};
+    /// The key that is present once the owners that release 1.2 has left are repaired.
+    private static final byte[] OWNERS_REPAIRED = {'r'};
+
     private static final byte[] NOTHING = {};
     /// The kinds of proposed change. Each kind is stored as its index in this list.
     private static final List<ProposalRecord.Effect> KINDS = List.of(
@@ -151,6 +154,14 @@ public final class FolderIndex implements AutoCloseable {
 
     public SyncNotes notes() {
         return new SyncNotes(store);
+    }
+
+    public boolean areOwnersRepaired() {
+        return store.get(OWNERS_REPAIRED) != null;
+    }
+
+    public synchronized void noteOwnersRepaired() {
+        write(List.of(new Write(OWNERS_REPAIRED, NOTHING)));
     }
 
     public synchronized long entries() {
@@ -526,8 +537,7 @@ public final class FolderIndex implements AutoCloseable {
         // the database also drops the ACLs from the attributes.
         records.put(
                 file, record.stamp().lists() == null ? record.with(Owners.withoutLists(record.attributes())) : record);
-        RecordBytes.put(encoding.clear(), record);
-        pending.add(new Write(key(BY_INODE, file), RecordBytes.written(encoding)));
+        pending.add(new Write(key(BY_INODE, file), RecordBytes.encode(record, encoding)));
         if (!file.equals(diskNames.get(record.diskName()))) {
             setName(record, file);
         }
@@ -597,8 +607,8 @@ public final class FolderIndex implements AutoCloseable {
                     .putShort((short) part.agreed().size())
                     .array());
             for (IndexRecord record : part.agreed()) {
-                RecordBytes.put(encoding.clear(), record.seen(record.stamp().having(null), record.isSettled()));
-                out.writeBytes(RecordBytes.written(encoding));
+                out.writeBytes(
+                        RecordBytes.encode(record.seen(record.stamp().having(null), record.isSettled()), encoding));
             }
         }
         // The checksum is written last, so that older releases ignore it.

@@ -140,6 +140,6 @@ public record IndexRecord(
     public static int variableHeapBytes(DiskName diskName, Content content, Attributes attributes) {
         return diskName.name().heapBytes()
                 + (content instanceof Content.Symlink link ? link.target().size() : 0)
-                + 2 * attributes.extended().encoded().size();
+                + 2 * attributes.variableBytes();
     }
 }

@@ -15,12 +15,20 @@ import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.owners.Owners;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /// Encodes and decodes the records of the folder index. The format is local, and is never sent to other nodes.
 final class RecordBytes {
-    /// An upper bound on the size of an encoded record.
+    /// An upper bound on the size of an encoded record without long access control lists.
     static final int BYTES_MAX = (12 << 10) + 3 * ExtendedAttributes.BYTES_MAX + 16;
+    private static final int USUAL_LIST_CHARS_MAX = 512;
+    private static final int UTF8_BYTES_PER_CHAR_MAX = 3;
+    /// Stands in for a length that does not fit into two bytes. The length then follows in four bytes.
+    private static final short LONG_LENGTH = -1;
+    /// Release 1.2 merged the named entries of a long access control list into this one. Such a list is read again.
+    private static final String MERGED_ENTRY = "u:-1:";
+
     private static final byte IS_SPARE = 1;
     private static final byte IS_SETTLED = 2;
     private static final byte HAS_INTENT = 4;
@@ -53,7 +61,21 @@ final class RecordBytes {
         return encoded;
     }
 
-    static void put(ByteBuffer out, IndexRecord record) {
+    /// @param usual a buffer of [#BYTES_MAX] bytes, which is overwritten
+    static byte[] encode(IndexRecord record, ByteBuffer usual) {
+        int listChars = record.attributes().group().length()
+                + record.intent()
+                        .map(intent -> intent.attributes().group().length())
+                        .orElse(0)
+                + Objects.requireNonNullElse(record.stamp().lists(), "").length();
+        ByteBuffer out = listChars <= USUAL_LIST_CHARS_MAX
+                ? usual.clear()
+                : ByteBuffer.allocate(BYTES_MAX + UTF8_BYTES_PER_CHAR_MAX * listChars);
+        put(out, record);
+        return written(out);
+    }
+
+    private static void put(ByteBuffer out, IndexRecord record) {
         Optional<Content> longer = record.intent().flatMap(IndexRecord.Intent::longer);
         int flags = (record.isSpare() ? IS_SPARE : 0)
                 | (longer.isPresent() ? IS_APPENDING : 0)
@@ -135,10 +157,11 @@ final class RecordBytes {
                 ? Optional.empty()
                 : Optional.of(new IndexRecord.Intent(diskName(in), attributes(in), Optional.empty()));
         Stamp stamp = stamp(in);
-        if ((flags & HAS_LISTS) == 0) {
+        String lists = (flags & HAS_LISTS) == 0 ? null : bytes(in).toUtf8();
+        if (lists == null || lists.contains(MERGED_ENTRY)) {
             attributes = Owners.withoutLists(attributes);
         } else {
-            stamp = stamp.having(bytes(in).toUtf8());
+            stamp = stamp.having(lists);
         }
         boolean isSpare = (flags & IS_SPARE) != 0;
         boolean isSettled = (flags & IS_SETTLED) != 0;
@@ -245,11 +268,17 @@ final class RecordBytes {
     }
 
     private static void put(ByteBuffer out, Bytes bytes) {
-        out.putShort((short) bytes.size()).put(bytes.unsafeArray());
+        if (bytes.size() <= Short.MAX_VALUE) {
+            out.putShort((short) bytes.size());
+        } else {
+            out.putShort(LONG_LENGTH).putInt(bytes.size());
+        }
+        out.put(bytes.unsafeArray());
     }
 
     private static Bytes bytes(ByteBuffer in) {
-        byte[] array = new byte[in.getShort()];
+        short length = in.getShort();
+        byte[] array = new byte[length == LONG_LENGTH ? in.getInt() : length];
         in.get(array);
         return Bytes.wrap(array);
     }

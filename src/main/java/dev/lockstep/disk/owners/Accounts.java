@@ -1,22 +1,17 @@
 package dev.lockstep.disk.owners;
 
 import dev.lockstep.base.model.Attributes;
-import dev.lockstep.disk.linux.NativeCalls;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
+import dev.lockstep.disk.owners.AccountLookup.Account;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
-/// Looks up the users or groups of this machine through the C library, so that directory services such as LDAP
-/// work. Results are cached for [#AGE_NANOS]. This class deliberately returns no name for root. A file that root
-/// owns on one node must not become a root-owned file on another node. Thread-safe. A lookup blocks for as long
-/// as the directory service takes.
+/// Translates between the ids of this machine's users, or of its groups, and their replicated names. Lookups are
+/// cached for [#AGE_NANOS]. Thread-safe. A lookup blocks for as long as the directory service takes.
+///
+/// The id 0 is replicated as `root`, whatever its local name is. No other name leads to that id, so an ordinary
+/// account on one server never becomes root on another.
 ///
 /// An id without a name is replicated as `+1001`, a form that chown(1) also accepts. No account can have such a
 /// name, because a plus sign begins a special line in `/etc/passwd`. A bare number would be ambiguous, because
@@ -28,82 +23,51 @@ final class Accounts {
     /// The id that represents an unknown name. Passing it to chown(2) leaves the owner unchanged.
     static final int UNKNOWN = -1;
 
-    private static final long AGE_NANOS = 10_000_000_000L;
-    /// The maximum number of cached results. The cache is cleared when it reaches this size.
-    private static final int KEPT_MAX = 1000;
+    static final long AGE_NANOS = 10_000_000_000L;
 
-    private static final int RECORD_BYTES = 64;
-    private static final long TEXT_BYTES = 1 << 12;
-    private static final long TEXT_BYTES_MAX = 1 << 24;
-    private static final int BUFFER_TOO_SMALL = 34;
+    /// The usual substitute. No distribution assigns this id, and the user namespace of a container maps it.
+    private static final int SUBSTITUTE = 65_527;
+    /// The substitute on a machine where an account may have the usual one.
+    private static final int SPARE_SUBSTITUTE = Integer.MAX_VALUE - 1;
+
+    /// The maximum number of cached results, which is enough for the longest access control list. The cache is
+    /// cleared when it reaches this size.
+    private static final int KEPT_MAX = 20_000;
 
     private static final char NUMBER = '+';
-    static final String ROOT_NUMBER = "+0";
+    private static final String ROOT_NUMBER = "+0";
     private static final int DIGITS_MAX = 10;
 
-    private static final Account NOBODY = new Account("", UNKNOWN, UNKNOWN, true);
-    private static final Account UNANSWERED = new Account("", UNKNOWN, UNKNOWN, false);
-
-    private final MethodHandle byId;
-    private final MethodHandle byName;
+    private final AccountLookup lookup;
     private final LongSupplier clock;
     private final BooleanSupplier isByNumber;
     private final Map<Object, Answer> answers = new ConcurrentHashMap<>();
 
-    /// The result of looking up one user or group.
-    ///
-    /// @param group the primary group, if the account is a user
-    /// @param isAnswered false if the lookup failed
-    private record Account(String name, int id, int group, boolean isAnswered) {
-        private boolean isNameless() {
-            return isAnswered && name.isEmpty();
-        }
-    }
+    /// @param isAnswered false if every lookup so far has failed
+    private record Answer(Account account, boolean isAnswered, long sinceNanos) {}
 
-    private record Answer(Account account, long sinceNanos) {}
-
-    private Accounts(String byId, String byName, LongSupplier clock, BooleanSupplier isByNumber) {
-        this.byId = function(byId);
-        this.byName = function(byName);
+    /// @param clock a monotonic clock in nanoseconds
+    Accounts(AccountLookup lookup, LongSupplier clock, BooleanSupplier isByNumber) {
+        this.lookup = lookup;
         this.clock = clock;
         this.isByNumber = isByNumber;
     }
 
-    /// @param clock a monotonic clock in nanoseconds
-    static Accounts users(LongSupplier clock, BooleanSupplier isByNumber) {
-        return new Accounts("getpwuid_r", "getpwnam_r", clock, isByNumber);
-    }
-
-    /// @param clock a monotonic clock in nanoseconds
-    static Accounts groups(LongSupplier clock, BooleanSupplier isByNumber) {
-        return new Accounts("getgrgid_r", "getgrnam_r", clock, isByNumber);
-    }
-
-    private static MethodHandle function(String name) {
-        var number = ValueLayout.JAVA_LONG;
-        return NativeCalls.function(
-                name, FunctionDescriptor.of(ValueLayout.JAVA_INT, number, number, number, number, number));
-    }
-
-    /// Returns the local name of an id, or an empty string for root and for ids without a name.
+    /// Returns the local name of an id, or an empty string for ids without a name.
     String name(int id) {
-        return id == 0 ? "" : account(id).name();
+        return id == 0 ? Attributes.ROOT : answer(id).account().name();
     }
 
-    /// Returns the name under which an id is replicated. An id without a name is replicated as a number, such as
-    /// `+1001`.
+    /// Returns the name under which an id is replicated. That is a number, such as `+1001`, if the id has no name
+    /// or the lookup has failed.
     ///
-    /// @return the name. If the cluster replicates owners by name, the result is empty for root and after a
-    ///     failed lookup
+    /// @return empty only for [#UNKNOWN]
     String agreedName(int id) {
-        if (id != UNKNOWN && isByNumber.getAsBoolean()) {
-            return NUMBER + Integer.toUnsignedString(id);
-        }
-        if (id == 0 || id == UNKNOWN) {
+        if (id == UNKNOWN) {
             return "";
         }
-        Account account = account(id);
-        return account.isNameless() ? NUMBER + Integer.toUnsignedString(id) : account.name();
+        String name = isByNumber.getAsBoolean() ? "" : name(id);
+        return name.isEmpty() ? NUMBER + Integer.toUnsignedString(id) : name;
     }
 
     /// Returns the local id for a replicated user or group name.
@@ -112,26 +76,51 @@ final class Accounts {
     /// this node, the id belongs to a different person, who must not get access. The id is then rejected, unless
     /// the cluster replicates all owners by number.
     ///
-    /// @return [#UNKNOWN] for the name of root and for unknown or empty names
+    /// @return [#UNKNOWN] for unknown or empty names
     int id(String name) {
-        if (name.equals(ROOT_NUMBER) && isByNumber.getAsBoolean()) {
+        if (name.equals(Attributes.ROOT)) {
             return 0;
         }
         int number = number(name);
         if (number != UNKNOWN) {
-            return isByNumber.getAsBoolean() || account(number).isNameless() ? number : UNKNOWN;
+            return number == 0 || isByNumber.getAsBoolean() || isNameless(number) ? number : UNKNOWN;
         }
-        return name.isEmpty() ? UNKNOWN : account(name).id();
+        return name.isEmpty() ? UNKNOWN : answer(name).account().id();
+    }
+
+    /// Whether a replicated name denotes an id on disk. A number denotes that id even if it has a name here,
+    /// because only an administrator can have set it.
+    boolean denotes(String name, int id) {
+        return id != UNKNOWN && (number(name) == id || id(name) == id);
+    }
+
+    boolean isNameless(int id) {
+        Answer answer = id == 0 ? null : answer(id);
+        return answer != null && answer.isAnswered() && answer.account().name().isEmpty();
+    }
+
+    /// Returns the id that gets the rights of an account that is unknown here. No account has this id.
+    int substitute() {
+        return isNameless(SUBSTITUTE) ? SUBSTITUTE : SPARE_SUBSTITUTE;
+    }
+
+    /// Whether an id is or was the [#substitute]. An account may have been created with it since.
+    static boolean isReserved(int id) {
+        return id == SUBSTITUTE || id == SPARE_SUBSTITUTE;
+    }
+
+    boolean isSubstitute(int id) {
+        return isReserved(id) && name(id).isEmpty();
     }
 
     static boolean isNumber(String name) {
-        return name.equals(ROOT_NUMBER) || number(name) != UNKNOWN;
+        return number(name) != UNKNOWN;
     }
 
     /// Parses the id in a replicated name such as `+1001`. Returns [#UNKNOWN] for any other name.
     static int number(String name) {
         if (name.length() < 2 || name.length() > 1 + DIGITS_MAX || name.charAt(0) != NUMBER || name.charAt(1) == '0') {
-            return UNKNOWN;
+            return name.equals(ROOT_NUMBER) ? 0 : UNKNOWN;
         }
         long number = 0;
         for (int i = 1; i < name.length(); i++) {
@@ -146,59 +135,30 @@ final class Accounts {
 
     /// The primary group of a user; [#UNKNOWN] for root and for ids without a name.
     int groupOf(int user) {
-        return user == 0 ? UNKNOWN : account(user).group();
+        return user == 0 ? UNKNOWN : answer(user).account().group();
     }
 
-    private Account account(Object idOrName) {
+    private Answer answer(Object idOrName) {
         long nowNanos = clock.getAsLong();
         Answer known = answers.get(idOrName);
         if (known != null && nowNanos - known.sinceNanos() < AGE_NANOS) {
-            return known.account();
+            return known;
         }
-        Account asked = ask(idOrName);
-        if (asked == null) {
-            asked = known == null ? UNANSWERED : known.account();
+        Account asked = idOrName instanceof String name ? lookup.byName(name) : lookup.byId((int) idOrName);
+        Answer answer;
+        if (asked != null) {
+            boolean isUsable =
+                    asked.id() != 0 && !asked.name().equals(Attributes.ROOT) && Attributes.isName(asked.name());
+            answer = new Answer(isUsable ? asked : Account.NONE, true, nowNanos);
+        } else if (known != null) {
+            answer = new Answer(known.account(), known.isAnswered(), nowNanos);
+        } else {
+            answer = new Answer(Account.NONE, false, nowNanos);
         }
         if (answers.size() >= KEPT_MAX) {
             answers.clear();
         }
-        answers.put(idOrName, new Answer(asked, nowNanos));
-        return asked;
-    }
-
-    /// @return the result of the lookup, or null if the lookup failed temporarily
-    private @Nullable Account ask(Object idOrName) {
-        for (long textBytes = TEXT_BYTES; ; textBytes *= 4) {
-            try (Arena arena = Arena.ofConfined()) {
-                // Both struct passwd and struct group begin with the name, the password and the id.
-                MemorySegment record = arena.allocate(RECORD_BYTES, 8);
-                MemorySegment texts = arena.allocate(textBytes);
-                MemorySegment found = arena.allocate(ValueLayout.JAVA_LONG);
-                long question = idOrName instanceof String name
-                        ? arena.allocateFrom(name).address()
-                        : (int) idOrName;
-                MethodHandle function = idOrName instanceof String ? byName : byId;
-                int errno = (int)
-                        function.invokeExact(question, record.address(), texts.address(), textBytes, found.address());
-                if (found.get(ValueLayout.JAVA_LONG, 0) != 0) {
-                    long name = record.get(ValueLayout.JAVA_LONG, 0) - texts.address();
-                    return account(
-                            texts.getString(name),
-                            record.get(ValueLayout.JAVA_INT, 16),
-                            record.get(ValueLayout.JAVA_INT, 20));
-                }
-                if (errno != BUFFER_TOO_SMALL || textBytes >= TEXT_BYTES_MAX) {
-                    return errno == 0 ? NOBODY : null;
-                }
-            } catch (RuntimeException | Error thrown) {
-                throw thrown;
-            } catch (Throwable impossible) {
-                throw new IllegalStateException("a native call threw an unexpected checked exception", impossible);
-            }
-        }
-    }
-
-    private static Account account(String name, int id, int group) {
-        return id == 0 || !Attributes.isName(name) ? NOBODY : new Account(name, id, group, true);
+        answers.put(idOrName, answer);
+        return answer;
     }
 }

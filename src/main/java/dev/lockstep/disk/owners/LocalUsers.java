@@ -24,7 +24,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -53,7 +52,7 @@ public final class LocalUsers {
     private static final int GROUPS_USUAL = 64;
     private static final long AGE_NANOS = 10_000_000_000L;
     private static final int KEPT_MAX = 1000;
-    private static final int SET_GROUP = 02000;
+
     private static final int UMASK = 022;
     /// An id that never occurs as the owner or group of a file, or in an access control list.
     private static final int STRANGER = -2;
@@ -68,28 +67,27 @@ public final class LocalUsers {
 
     /// @param clock a monotonic clock in nanoseconds
     public LocalUsers(LongSupplier clock) {
-        this(clock, () -> false);
+        this(clock, OwnerRules.BY_NAME);
     }
 
-    /// @param isByNumber whether the cluster replicates owners by number
-    public LocalUsers(LongSupplier clock, BooleanSupplier isByNumber) {
+    public LocalUsers(LongSupplier clock, OwnerRules rules) {
         this.clock = clock;
-        this.users = Accounts.users(clock, isByNumber);
-        this.groups = Accounts.groups(clock, isByNumber);
-        this.owners = new Owners(clock, isByNumber);
+        this.owners = new Owners(clock, rules);
+        this.users = owners.principals().users();
+        this.groups = owners.principals().groups();
     }
 
     /// Returns the name of a local user id, for display.
     public String name(int user) {
         String name = users.name(user);
-        return user == 0 ? "root" : name.isEmpty() ? "user " + user : name;
+        return name.isEmpty() ? "user " + user : name;
     }
 
     public static String shown(String owner) {
-        if (owner.equals(Accounts.ROOT_NUMBER)) {
-            return Owners.ROOT;
-        }
         int number = Accounts.number(owner);
+        if (number == 0) {
+            return Attributes.ROOT;
+        }
         return number == Accounts.UNKNOWN ? owner : "user " + Integer.toUnsignedString(number);
     }
 
@@ -129,18 +127,16 @@ public final class LocalUsers {
         AccessList defaults = Owners.lists(directory).defaults();
         AccessList access = defaults.isEmpty() ? AccessList.of(asked & ~UMASK) : defaults.inherited(asked);
         AccessLists lists = new AccessLists(access, kind == Kind.DIRECTORY ? defaults : AccessList.NONE);
-        int group = (directory.mode() & SET_GROUP) == 0 ? users.groupOf(user) : directory.group();
-        Stamp made = new Stamp(kind, 0, 0, 0, 0, 0, 0, access.mode() | (directory.mode() & SET_GROUP), 1, user, group);
-        Attributes agreed = owners.attributesOf(made.having(lists.besideMode().toString()), null, null);
-        if (owners.isByNumber()) {
-            // API requests that present a credential run as root. Leave the owner empty, so that a file
-            // created by such a request gets the owner of its directory.
-            return user == 0 ? agreed.ownedBy("", agreed.group()) : agreed;
-        }
-        // Store the group name "root" explicitly instead of leaving the group empty. With an empty group, a file
-        // that replaces a symlink would get the symlink's group.
-        boolean isGiven = user != 0 && group == 0 && Attributes.isName(Owners.ROOT + agreed.group());
-        return isGiven ? agreed.ownedBy(agreed.owner(), Owners.ROOT + agreed.group()) : agreed;
+        int setgid = directory.mode() & Attributes.SETGID;
+        int group = setgid == 0 ? users.groupOf(user) : directory.group();
+        Stamp made = new Stamp(kind, 0, 0, 0, 0, 0, 0, access.mode() | setgid, 1, user, group);
+        // Without a name, the entry gets the group of its directory on each node, and not this node's substitute.
+        Attributes agreed =
+                owners.attributesOf(made.ownedBy(user, groups.isSubstitute(group) ? Accounts.UNKNOWN : group)
+                        .having(lists.besideMode().toString()));
+        // API requests that present a credential run as root. Leave the owner empty, so that a file created by
+        // such a request gets the owner of its directory.
+        return user == 0 ? agreed.ownedBy("", agreed.group()) : agreed;
     }
 
     public boolean isOwner(int user, Attributes agreed) {
@@ -213,14 +209,9 @@ public final class LocalUsers {
         AccessList named = AccessLists.in(agreed.group()).access();
         AccessList list = named.isEmpty()
                 ? AccessList.of(agreed.mode())
-                : named.under(agreed.mode()).translated(this::id);
+                : named.under(agreed.mode()).translated(owners.principals()::id);
         int group = groups.id(AccessLists.groupIn(agreed.group()));
         return checks(rights).allMatch(one -> list.allows(one, user, groupsOf(user), users.id(agreed.owner()), group));
-    }
-
-    private String id(String who) {
-        int id = (who.startsWith("u") ? users : groups).id(who.substring(2));
-        return id == Accounts.UNKNOWN ? "" : who.substring(0, 2) + id;
     }
 
     private Set<Integer> groupsOf(int user) {

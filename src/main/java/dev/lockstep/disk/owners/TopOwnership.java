@@ -20,12 +20,11 @@ import java.util.stream.Stream;
 /// Reads and sets the [TopPermissions] of a directory on this machine. Thread-safe. A call blocks for as long as
 /// the directory service takes.
 public final class TopOwnership {
-    /// The id that stands in for an unknown user or group. No account may have it, because it is -1 in 16 bits.
-    private static final int NO_ACCOUNT = 65_535;
 
     private final Path directory;
     private final int nodeUser;
     private final boolean isByNumber;
+    private final Principals principals;
     private final Accounts users;
     private final Accounts groups;
 
@@ -36,8 +35,9 @@ public final class TopOwnership {
         this.directory = directory;
         this.nodeUser = nodeUser;
         this.isByNumber = isByNumber;
-        this.users = Accounts.users(clock, () -> isByNumber);
-        this.groups = Accounts.groups(clock, () -> isByNumber);
+        this.principals = Principals.of(MachineAccounts.SYSTEM, clock, () -> isByNumber);
+        this.users = principals.users();
+        this.groups = principals.groups();
     }
 
     public TopPermissions read() throws IOException {
@@ -66,15 +66,15 @@ public final class TopOwnership {
             Stamp now = stamp(machine, path);
             EntryPermissions rights = machine.rights(path, now);
             TopPermissions possible = wanted;
-            if (!setOwner(id(users, wanted.owner()), now, rights)) {
-                boolean isSubstituted = setOwner(nodeUser == 0 ? NO_ACCOUNT : nodeUser, now, rights);
+            if (!setOwner(users.id(wanted.owner()), now, rights)) {
+                boolean isSubstituted = setOwner(nodeUser == 0 ? users.substitute() : nodeUser, now, rights);
                 if (!isSubstituted && now.owner() != nodeUser) {
                     throw new IOException("cannot change the owner of " + directory);
                 }
                 possible = possible.writableByOwner();
             }
-            if (!setGroup(id(groups, wanted.group()), now, rights)) {
-                boolean _ = setGroup(NO_ACCOUNT, now, rights);
+            if (!setGroup(groups.id(wanted.group()), now, rights)) {
+                boolean _ = setGroup(groups.substitute(), now, rights);
                 possible = possible.withoutGroup();
             }
             allow(possible, rights);
@@ -83,8 +83,10 @@ public final class TopOwnership {
 
     /// Returns the local ids of all users and groups in `wanted`. The result changes when one of them is created.
     public List<String> ids(TopPermissions wanted) {
-        return Stream.concat(Stream.of("u:" + wanted.owner(), "g:" + wanted.group()), wanted.lists().named().stream())
-                .map(this::numbered)
+        return Stream.concat(
+                        Stream.of(Principals.user(wanted.owner()), Principals.group(wanted.group())),
+                        wanted.lists().named().stream())
+                .map(principals::id)
                 .toList();
     }
 
@@ -97,7 +99,7 @@ public final class TopOwnership {
     }
 
     private void allow(TopPermissions wanted, EntryPermissions rights) throws FolderException {
-        AccessLists lists = wanted.lists().translated(this::numbered);
+        AccessLists lists = wanted.lists().translated(principals::id);
         if (!rights.setLists(lists.access().mode(), lists.besideMode().toString())) {
             rights.setMode(lists.access().modeAlone());
         }
@@ -106,17 +108,7 @@ public final class TopOwnership {
 
     /// Translates `u:5` to `u:games`.
     private String named(String who) {
-        return who.substring(0, 2) + name(accounts(who), Integer.parseInt(who.substring(2)));
-    }
-
-    /// Translates `u:games` to `u:5`, or to an empty string if the account is unknown.
-    private String numbered(String who) {
-        int id = id(accounts(who), who.substring(2));
-        return id == Accounts.UNKNOWN ? "" : who.substring(0, 2) + id;
-    }
-
-    private Accounts accounts(String who) {
-        return who.startsWith("u") ? users : groups;
+        return who.substring(0, 2) + name(principals.accounts(who), Integer.parseInt(Principals.account(who)));
     }
 
     private static String name(Accounts accounts, int id) {
@@ -124,12 +116,8 @@ public final class TopOwnership {
             return TopPermissions.ROOT;
         }
         String name = accounts.agreedName(id);
-        // The name is empty after a failed lookup, and a comma would end an ACL entry.
-        return name.isEmpty() || name.contains(",") ? "+" + Integer.toUnsignedString(id) : name;
-    }
-
-    private static int id(Accounts accounts, String name) {
-        return name.equals(TopPermissions.ROOT) ? 0 : accounts.id(name);
+        // A comma would end an ACL entry.
+        return name.contains(",") ? "+" + Integer.toUnsignedString(id) : name;
     }
 
     /// A [FolderRoot] cannot read the ACLs of its own root, so the directory is addressed from `/`.

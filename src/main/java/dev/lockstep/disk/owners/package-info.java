@@ -1,5 +1,6 @@
 /// Looks up the users and groups of this machine. Translates between the replicated names and permissions and the
-/// numeric ids on the local disk, and decides whether a user may read or write a file. `Xattrs` does the same
+/// numeric ids on the local disk, and decides whether a user may read or write a file. `Owners` reads an entry's
+/// attributes, `Grants` sets them, and `Corrections` decides what to set again later. `Xattrs` does the same
 /// translation for extended attributes.
 ///
 /// May use `folder`, `folder.metadata` and `linux`.

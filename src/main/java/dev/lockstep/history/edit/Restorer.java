@@ -10,7 +10,9 @@ import dev.lockstep.base.model.Outcome;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.OldPermissions;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
+import dev.lockstep.disk.index.Workspace;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -30,8 +32,10 @@ public final class Restorer {
         /// @param live the entry that is being replaced; empty if the path does not exist
         Attributes of(HistoryRecord.State old, Optional<Entry> live);
 
-        /// Returns the attributes for parent directories that have to be created.
-        NewAttributes fresh();
+        /// Returns the attributes for a parent directory that has to be created.
+        ///
+        /// @param old the attributes that the directory had
+        Attributes ofDirectory(Attributes old);
     }
 
     Restorer(Catalog catalog, Edits edits) {
@@ -89,11 +93,19 @@ public final class Restorer {
             if (obstacle.isPresent()) {
                 return Edits.refused(obstacle.get());
             }
-            Optional<Edits.Intent> above = permissions.fresh().missingAbove(entryPath);
+            HistoryRecord.State recorded = state.get();
+            HistoryRecord.State complete = new HistoryRecord.State(
+                    recorded.content(),
+                    new OldPermissions(view)
+                            .completed(
+                                    recorded.attributes(), version.orElseThrow().revision()),
+                    recorded.contentRevision(),
+                    recorded.provenance());
+            Optional<Edits.Intent> above = missingAbove(view, entryPath, complete.attributes());
             if (above.isPresent()) {
                 return above.get();
             }
-            Attributes old = permissions.of(state.get(), live);
+            Attributes old = permissions.of(complete, live);
             Change.Put put = Edits.put(
                     entryPath,
                     live,
@@ -102,6 +114,30 @@ public final class Restorer {
             chosen = state.get();
             isThere = live.map(Entry::content).equals(Optional.of(put.content()));
             return new Edits.Intent.Propose(List.of(path), put);
+        }
+
+        /// Creates the missing parent directories as they were when the file was deleted, so that the file is as
+        /// private as it was. If the journal no longer has a directory, only the file's owner may enter it.
+        private Optional<Edits.Intent> missingAbove(Catalog.View view, EntryPath entryPath, Attributes file) {
+            if (entryPath.ancestors().stream().allMatch(EntryPath.Ancestor::isKnown)) {
+                return Optional.empty();
+            }
+            long last = view.versions(path)
+                    .previous()
+                    .flatMap(HistoryRecord::superseded)
+                    .map(next -> next.by().logIndex() - 1)
+                    .orElse(view.appliedIndex());
+            Attributes unknown = new Attributes(0700, 0, file.owner().isEmpty() ? Attributes.ROOT : file.owner(), "");
+            try (Workspace.Scope scope = edits.replica().workspace().scope()) {
+                Catalog.View then = view.before(Math.max(last, view.oldestMoment()), null, scope)
+                        .view();
+                return NewAttributes.missingAbove(
+                        entryPath,
+                        directory -> permissions.ofDirectory(then.find(directory)
+                                .filter(entry -> entry.content().isDirectory())
+                                .map(Entry::attributes)
+                                .orElse(unknown)));
+            }
         }
 
         @Override

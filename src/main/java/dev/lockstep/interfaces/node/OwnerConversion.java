@@ -10,6 +10,7 @@ import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.owners.OwnerRules;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.replica.FolderReplica;
 import java.io.IOException;
@@ -42,7 +43,7 @@ public final class OwnerConversion {
         this.catalog = catalog;
         this.index = index;
         this.replica = replica;
-        this.owners = new Owners(System::nanoTime, catalog::hasOwnerNumbers);
+        this.owners = new Owners(System::nanoTime, new OwnerRules(catalog::hasOwnerNumbers, catalog::hasLongLists));
     }
 
     /// Converts all entries. Call this after the cluster has switched to numeric owners.

@@ -9,6 +9,7 @@ import dev.lockstep.cluster.members.MarkerKeeper;
 import dev.lockstep.cluster.members.Members;
 import dev.lockstep.cluster.members.PeerQuestions;
 import dev.lockstep.cluster.members.survey.LinkSurvey;
+import dev.lockstep.disk.owners.MachineAccounts;
 import dev.lockstep.disk.state.StartRefused;
 import dev.lockstep.replication.propose.Proposer;
 import dev.lockstep.replication.replica.FolderReplica;
@@ -121,7 +122,8 @@ record Replication(
                         listed -> watch.get().listed(listed),
                         made -> watch.get().watchEmpty(made),
                         directory -> watch.get().refresh(directory)),
-                FolderReplica.Thresholds.USUAL);
+                FolderReplica.Thresholds.USUAL,
+                MachineAccounts.SYSTEM);
         life.atClose(() -> run.lastRun().end(replica));
         return life.add(replica);
     }

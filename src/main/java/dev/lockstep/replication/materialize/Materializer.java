@@ -18,7 +18,9 @@ import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.owners.Grants;
 import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.disk.owners.Precedent;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.scan.observed.Observation;
@@ -124,7 +126,8 @@ public final class Materializer {
                         case Step.Move(Item item, DiskName to) -> moves.move(item, to, at);
                         case Step.SetAside(Item item, Inode directory) -> moves.setAside(item, directory, at);
                         case Step.Exchange exchange -> moves.exchange(exchange, at);
-                        case Step.SetAttributes(Item item, Attributes to) -> setAttributes(item, to, at);
+                        case Step.SetAttributes(Item item, Attributes to) ->
+                            setAttributes(item, to, Precedent.ofEntry(item.stamp(), item.attributes(), to), at);
                         case Step.Remove(Item item) -> removals.remove(item, at);
                     };
         });
@@ -132,6 +135,14 @@ public final class Materializer {
             moves.missIfGone(step.item().inode());
         }
         return result;
+    }
+
+    /// Gives an unchanged entry its replicated owner and permissions again.
+    public StepResult correctOwner(Item item, Precedent precedent) {
+        return locations.act(item.diskName(), at -> {
+            StepResult ofDatabase = databases.run(new Step.SetAttributes(item, item.attributes()), at);
+            return ofDatabase != null ? ofDatabase : setAttributes(item, item.attributes(), precedent, at);
+        });
     }
 
     static StepResult changed(Location at) {
@@ -186,7 +197,7 @@ public final class Materializer {
                 by,
                 at,
                 before.holding(item.content(), before.revision()).with(item.attributes()),
-                Owners.like(by.attributes(), now, at));
+                Precedent.ofEntry(now, item.attributes(), by.attributes()));
         if (staged == null) {
             return created.missing(by, at);
         }
@@ -282,7 +293,7 @@ public final class Materializer {
         }
     }
 
-    private StepResult setAttributes(Item item, Attributes to, Location at) throws IOException {
+    private StepResult setAttributes(Item item, Attributes to, Precedent precedent, Location at) throws IOException {
         IndexRecord record = index.record(item.inode());
         Stamp now = stat(item, to, at);
         if (record == null || now == null || !isUnchanged(now, item)) {
@@ -293,18 +304,19 @@ public final class Materializer {
         if (!intending.equals(record)) {
             index.put(intending);
         }
-        Attributes wanted = Owners.keepingOwnBits(to, item.attributes(), now);
+        Attributes wanted = Grants.keepingOwnBits(to, item.attributes(), now);
         EntryPermissions permissions = at.root().rights(at.path(), now);
         ExtendedAttributes extended = item.attributes().extended();
-        Stamp given = owners.hasNumbersOf(wanted, now)
+        Stamp given = owners.grants().hasNumbersOf(wanted, now)
                         && extended.isEmpty()
                         && to.extended().isEmpty()
                 ? now
-                : owners.give(
-                        wanted,
-                        owners.xattrs().give(extended, to.extended(), now, permissions),
-                        Owners.like(to, now, at),
-                        permissions);
+                : owners.grants()
+                        .give(
+                                wanted,
+                                owners.xattrs().give(extended, to.extended(), now, permissions),
+                                precedent,
+                                permissions);
         if (!item.content().isDirectory() && now.mtimeNanos() != to.mtimeNanos()) {
             at.root().setMtime(at.path(), to.mtimeNanos());
         }
@@ -315,7 +327,7 @@ public final class Materializer {
                 && after.isAllowedAs(given.allowing(now))) {
             // Either a program has restored the old permissions, or the file system cannot store the new ones.
             // Try once more.
-            owners.give(wanted, after, Owners.like(to, now, at), at.root().rights(at.path(), after));
+            owners.grants().give(wanted, after, precedent, at.root().rights(at.path(), after));
             after = owners.xattrs().stat(at.root(), at.path());
         }
         if (after == null || isChangedMeanwhile(to, now, given, after)) {

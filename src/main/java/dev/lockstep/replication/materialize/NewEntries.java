@@ -23,6 +23,7 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.Writer;
 import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.disk.owners.Precedent;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
@@ -52,7 +53,7 @@ public final class NewEntries {
     private final DatabaseSteps databases;
     private final Materializer.IgnoredContents ignored;
     private final List<NewFile> staged = new ArrayList<>();
-    private final Map<Inode, Stamp> directories = new HashMap<>();
+    private final Map<Inode, Precedent> directories = new HashMap<>();
 
     private record NewFile(Step.Create step, Staging.Staged file, IndexRecord record, Location at) {}
 
@@ -113,9 +114,9 @@ public final class NewEntries {
             return changed(at);
         }
         databases.prepareName(entry.content(), at.path());
-        Stamp directory = directories.get(step.to().directory());
+        Precedent directory = directories.get(step.to().directory());
         if (directory == null) {
-            directory = parentStamp(at);
+            directory = directory(step.to(), at);
             directories.put(step.to().directory(), directory);
         }
         Staging.Staged file = staging.stage(entry, at, null, directory);
@@ -209,9 +210,9 @@ public final class NewEntries {
         EntryPermissions rights = at.root().rights(at.path(), made);
         Stamp extended =
                 owners.xattrs().give(ExtendedAttributes.NONE, entry.attributes().extended(), made, rights);
-        Stamp given = owners.give(entry.attributes(), extended, parentStamp(at), rights);
+        Stamp given = owners.grants().give(entry.attributes(), extended, directory(to, at), rights);
         IndexRecord record = record(entry, to, given);
-        owners.compare(record.attributes(), given, to.name());
+        owners.unset().compare(record.attributes(), given, to.name());
         index.put(record);
         observation.settle(record.inode());
         return new StepResult.Done();
@@ -222,12 +223,14 @@ public final class NewEntries {
         return stamp != null && index.record(Inode.of(stamp, diskName)) != null;
     }
 
-    private static Stamp parentStamp(Location at) throws IOException {
+    private Precedent directory(DiskName diskName, Location at) throws IOException {
         Stamp stamp = at.root().stat(at.path().parent());
         if (stamp == null) {
             throw FolderException.of(Errno.NOT_FOUND, "find the parent directory of", at.path());
         }
-        return stamp;
+        IndexRecord record = index.record(diskName.directory());
+        boolean isRecorded = record != null && stamp.isAllowedAs(record.stamp());
+        return Precedent.ofDirectory(stamp, record != null && isRecorded ? record.attributes() : null);
     }
 
     static IndexRecord record(Entry entry, DiskName diskName, Stamp stamp) {
@@ -249,7 +252,8 @@ public final class NewEntries {
     /// permissions differ too, a program has changed the file. The record then keeps the old stat data, so that
     /// the next scan finds the change.
     StepResult placed(IndexRecord record, @Nullable Stamp now) {
-        owners.compare(record.attributes(), record.stamp(), record.diskName().name());
+        owners.unset()
+                .compare(record.attributes(), record.stamp(), record.diskName().name());
         if (now != null && Materializer.isSame(now, record.stamp()) && now.isAllowedAs(record.stamp())) {
             index.putLater(record.seen(now.completedBy(record.stamp()), false));
         }

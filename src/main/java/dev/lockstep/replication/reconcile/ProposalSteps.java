@@ -461,8 +461,7 @@ final class ProposalSteps {
         }
 
         private static int bytesInLog(Item item) {
-            return item.content().inlineBytes()
-                    + item.attributes().extended().encoded().size();
+            return item.content().inlineBytes() + item.attributes().variableBytes();
         }
     }
 

@@ -453,7 +453,10 @@ public final class Reconciler {
                     : trees.isLiveDatabase(item)
                             ? compareDatabase(base, item, entry)
                             : compareContent(base, item, entry);
-            if (!agreed.equals(written)) {
+            // The scan that reads the file still needs an intent to set attributes, to recognize this node's work.
+            boolean keepsIntent =
+                    !item.isRead() && !isIntended && agreed.diskName().equals(written.diskName());
+            if (!agreed.equals(written) && !keepsIntent) {
                 rebase(agreed);
             }
         } else if (item.isRead() && entry != null && isWrittenLate(written, item)) {

@@ -13,8 +13,12 @@ import dev.lockstep.base.model.Precedence;
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Applied;
+import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.content.Staging;
 import dev.lockstep.disk.folder.Location;
+import dev.lockstep.disk.index.Workspace;
+import dev.lockstep.disk.owners.MachineAccounts;
+import dev.lockstep.disk.owners.OwnerRules;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.disk.sqlite.CompanionFile;
 import dev.lockstep.disk.sqlite.DatabaseFiles;
@@ -189,10 +193,15 @@ public final class FolderReplica implements AutoCloseable {
             CommitIntake intake) {}
 
     /// The parts of the control loop that write committed changes to the folder.
-    private record Placing(Steps steps, DeletedTrees deleted, PlacementProblems problems) {}
+    private record Placing(Materializer materializer, Steps steps, DeletedTrees deleted, PlacementProblems problems) {}
 
     public FolderReplica(
-            FolderStores stores, ClusterLink cluster, Scheduling scheduling, Watching watching, Thresholds thresholds) {
+            FolderStores stores,
+            ClusterLink cluster,
+            Scheduling scheduling,
+            Watching watching,
+            Thresholds thresholds,
+            MachineAccounts accounts) {
         LongSupplier clock = scheduling.clock();
         this.scheduling = scheduling;
         this.watching = watching;
@@ -201,7 +210,12 @@ public final class FolderReplica implements AutoCloseable {
         this.times = new StageTimes(clock);
         this.loop = times.longestTask().measured(scheduling.loops(), this::takeTurn, scheduling.failed());
         this.background = new Background(scheduling.workers(), loop);
-        Owners owners = new Owners(clock, stores.catalog()::hasOwnerNumbers, stores.catalog()::extendedAttributes);
+        Catalog catalog = stores.catalog();
+        Owners owners = new Owners(
+                accounts,
+                clock,
+                new OwnerRules(catalog::hasOwnerNumbers, catalog::hasLongLists),
+                catalog::extendedAttributes);
         HeapBounds bounds =
                 new HeapBounds(stores.index().workspace(), thresholds.windowMax(), thresholds.changesBytesMax());
         OutgoingChanges outgoing = new OutgoingChanges(stores.index(), bounds);
@@ -274,9 +288,16 @@ public final class FolderReplica implements AutoCloseable {
                 // The Steps object computes the time of the next retry. It runs late so that it sees the
                 // writes that failed in this iteration.
                 placing.steps(),
-                // The last two parts retry failed reverts and send the history records of reverted files. The
-                // other parts see the results only in a later iteration, so the position of these two does not
-                // matter.
+                // The last three parts correct owners, retry failed reverts and send the history records of reverted
+                // files. The other parts see the results only in a later iteration, so the position of these three
+                // does not matter.
+                new OwnerRepairs(
+                        trees,
+                        placing.materializer(),
+                        () -> first.isCaughtUp()
+                                && upkeep.recovery().isDone()
+                                && upkeep.rescans().isFirstDone(),
+                        proposing.localChanges()::isUndoing),
                 proposing.localChanges(),
                 new UndoneSender(stores, cluster, proposals, background, clock));
     }
@@ -403,6 +424,7 @@ public final class FolderReplica implements AutoCloseable {
                 new Fetches(stores.contents(), cluster.peers(), retries, background));
         StepOutcomes outcomes = new StepOutcomes(trees, scans, stores.contents(), times, retries, needed);
         return new Placing(
+                materializer,
                 new Steps(trees, materializer, order, forks, needed, outcomes, shortcuts),
                 new DeletedTrees(trees, materializer.removedTrees(), scans, upkeep.recovery()::isDone),
                 new PlacementProblems(
@@ -701,6 +723,11 @@ public final class FolderReplica implements AutoCloseable {
 
     // --- queries ---
 
+    /// Returns the storage for large temporary collections.
+    public Workspace workspace() {
+        return stores.index().workspace();
+    }
+
     /// Returns the log index up to which the control loop has received every commit.
     public long handledIndex() {
         return trees.backlog().handledIndex();
@@ -739,7 +766,7 @@ public final class FolderReplica implements AutoCloseable {
                 scans.unreadable().some(PROBLEMS_SHOWN),
                 scans.changing().all(),
                 scans.unsupported().some(PROBLEMS_SHOWN),
-                disk.owners().unset(),
+                disk.owners().unset().text(),
                 scans.droppedBits(),
                 disk.guard().haltReason(),
                 disk.guard().haltCode(),

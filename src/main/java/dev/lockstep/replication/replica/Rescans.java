@@ -134,7 +134,7 @@ final class Rescans implements TurnTaker {
         } else if (!scans.isWalking() && backlog.isComplete()) {
             isFirstDone = true;
             if (nextNanos == 0) {
-                trees.disk().owners().wereCompared();
+                trees.disk().owners().unset().wereCompared();
                 long pauseNanos = Math.clamp(REST * (nowNanos - begunNanos), everyNanos, DELAY_MAX * everyNanos);
                 nextNanos = nowNanos + pauseNanos;
                 latestNanos = nowNanos + Math.min(pauseNanos + everyNanos, DELAY_MAX * everyNanos);

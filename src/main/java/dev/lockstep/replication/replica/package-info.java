@@ -16,9 +16,10 @@
 /// Then read `Planning`. It makes a plan (a three-way merge of catalog, folder index and disk), and passes that
 /// plan to `inbound.Steps` and to `outbound.ProposalGate`.
 ///
-/// May use `catalog`, `catalog.records`, `content`, `content.chunks`, `content.read`, `folder`, `ignore`, `index`,
-/// `materialize`, `order`, `owners`, `propose`, `reconcile`, `replica.core`, `replica.inbound`, `replica.outbound`,
-/// `replica.recovery`, `scan`, `scan.compare`, `scan.observed`, `sqlite`, `transfer` and `watch`.
+/// May use `catalog`, `catalog.records`, `content`, `content.chunks`, `content.read`, `folder`,
+/// `folder.metadata`, `ignore`, `index`, `materialize`, `order`, `owners`, `propose`, `reconcile`, `replica.core`,
+/// `replica.inbound`, `replica.outbound`, `replica.recovery`, `scan`, `scan.compare`, `scan.observed`, `sqlite`,
+/// `transfer` and `watch`.
 @NullMarked
 package dev.lockstep.replication.replica;
 

@@ -79,6 +79,38 @@ final class RulesTest {
     }
 
     @Test
+    void recreatedDirectoryIsAsPrivateAsBefore() {
+        Attributes closed = new Attributes(02770, 0, "alice", "staff");
+        Change.Put late = putIntoDeletedDirectory(closed);
+        scene.outcome(NODE2, late);
+        assertThat(scene.at("d").attributes()).isEqualTo(closed);
+    }
+
+    @Test
+    void directoryThatWasDeletedInAnOlderFormatIsRecreatedForRootOnly() {
+        scene.format = 7;
+        Change.Put late = putIntoDeletedDirectory(Scene.DIRECTORY);
+        scene.format = 8;
+        scene.outcome(NODE2, late);
+        assertThat(scene.at("d").attributes()).isEqualTo(new Attributes(0700, 0, "root", "root"));
+    }
+
+    @Test
+    void olderFormatRecreatesADirectoryWithTheDefaultMode() {
+        scene.format = 7;
+        scene.outcome(NODE2, putIntoDeletedDirectory(new Attributes(0700, 0)));
+        assertThat(scene.at("d").attributes()).isEqualTo(Scene.DIRECTORY);
+    }
+
+    private Change.Put putIntoDeletedDirectory(Attributes attributes) {
+        Entry directory = scene.directory("d");
+        scene.outcome(NODE1, Change.SetAttributes.between(directory.id(), directory.attributes(), attributes));
+        Change.Put late = scene.create("d/f", "text");
+        scene.outcome(NODE1, scene.delete(directory));
+        return late;
+    }
+
+    @Test
     void creatingAFileRecreatesItsDeletedParentDirectory() {
         Entry gone = scene.directory("d");
         Change create = scene.create("d/f", "one");

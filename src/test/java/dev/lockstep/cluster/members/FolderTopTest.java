@@ -129,8 +129,8 @@ final class FolderTopTest {
         created("privileged").adopt(List.of(ofStrangers()));
         top("service", true, DAEMON, "true").adopt(List.of(ofStrangers()));
 
-        assertThat(shown("privileged")).isEqualTo("65535:65535 700");
-        assertThat(shown("service")).isEqualTo("1:65535 700");
+        assertThat(shown("privileged")).isEqualTo("65527:65527 700");
+        assertThat(shown("service")).isEqualTo("1:65527 700");
         assertThat(told).hasSize(2).allMatch(line -> line.contains("should be no-such-user:no-such-group 2770"));
     }
 

@@ -11,7 +11,7 @@ final class AccountsTest {
     private static final int NAMELESS = 987_654;
     private static final int LARGE = (int) 4_000_000_000L;
 
-    private final Accounts users = Accounts.users(System::nanoTime, () -> false);
+    private final Accounts users = new Accounts(MachineAccounts.SYSTEM.users(), System::nanoTime, () -> false);
 
     @Test
     void fileOwnerIsReplicatedAsAUidIfItHasNoUsername() {
@@ -20,14 +20,14 @@ final class AccountsTest {
             assertThat(agreed).isEqualTo("+" + Integer.toUnsignedString(id));
             assertThat(users.id(agreed)).isEqualTo(id);
         }
-        assertThat(users.agreedName(0)).isEmpty();
+        assertThat(users.agreedName(0)).isEqualTo("root");
         assertThat(users.agreedName(Accounts.UNKNOWN)).isEmpty();
     }
 
     @Test
     void invalidNumericOwnerIsTreatedAsUnknown() {
         for (String name :
-                new String[] {"+0", "+01", "+", "+4294967295", "+4294967296", "+99999999999", "+1a", "+-1"}) {
+                new String[] {"+00", "+01", "+", "+4294967295", "+4294967296", "+99999999999", "+1a", "+-1"}) {
             assertThat(users.id(name)).as(name).isEqualTo(Accounts.UNKNOWN);
         }
         assertThat(users.id(String.valueOf(NAMELESS)))

@@ -85,7 +85,7 @@ final class FakeDisk {
             if (result instanceof FileHandle file) {
                 return proxy(FileHandle.class, new Seen(file, isFolder));
             }
-            return result instanceof Stamp stamp
+            return result instanceof Stamp stamp && !method.getName().equals("ownedByProcess")
                     ? on(stamp, deviceAt(real instanceof FileHandle file ? file.path() : given[0]))
                     : result;
         }

@@ -19,6 +19,8 @@ import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.LocalAttributes;
 import dev.lockstep.disk.folder.metadata.SeenAttributes;
 import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.owners.MachineAccounts;
+import dev.lockstep.disk.owners.OwnerRules;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.it.Shell;
 import java.io.IOException;
@@ -189,26 +191,27 @@ final class KeptAttributesTest {
                 ExtendedAttributes.NTACL,
                 Bytes.utf8("p".repeat(3_000)));
         SeenAttributes seen = SeenAttributes.of(new LocalAttributes(all), AttributeSelection.USER_AND_NTACL);
-        Owners owners = new Owners(() -> 0, () -> false, seen::selection);
+        Owners owners = new Owners(MachineAccounts.SYSTEM, () -> 0, OwnerRules.BY_NAME, seen::selection);
         Stamp stamp =
                 new Stamp(Kind.FILE, 0, 1, 0, 0, 0, 0, 0644, 1, 0, 0).having("").with(seen);
 
-        Attributes agreed = owners.attributesOf(stamp, null, null);
-        owners.compare(agreed, stamp, Name.of("big.psd"));
+        Attributes agreed = owners.attributesOf(stamp);
+        owners.unset().compare(agreed, stamp, Name.of("big.psd"));
 
         assertThat(agreed.extended().toMap()).containsOnlyKeys(Bytes.utf8(TAG), ExtendedAttributes.NTACL);
-        assertThat(owners.unset()).contains("big.psd exceed 4096 bytes");
+        assertThat(owners.unset().text()).contains("big.psd exceed 4096 bytes");
     }
 
     @Test
     void attributeThatOutgrowsTheSizeLimitIsNotRemovedOnOtherNodes() {
-        Owners owners = new Owners(() -> 0, () -> false, () -> AttributeSelection.USER_AND_NTACL);
+        Owners owners = new Owners(
+                MachineAccounts.SYSTEM, () -> 0, OwnerRules.BY_NAME, () -> AttributeSelection.USER_AND_NTACL);
         Function<String, Stamp> having = permissions -> new Stamp(Kind.FILE, 0, 1, 0, 0, 0, 0, 0644, 1, 0, 0)
                 .having("")
                 .with(SeenAttributes.of(
                         new LocalAttributes(Map.of(ExtendedAttributes.NTACL, Bytes.utf8(permissions))),
                         AttributeSelection.USER_AND_NTACL));
-        Attributes agreed = owners.attributesOf(having.apply("deny"), null, null);
+        Attributes agreed = owners.attributesOf(having.apply("deny"));
 
         assertThat(owners.attributesOf(having.apply("deny".repeat(2_000)), agreed, having.apply("deny"))
                         .extended())

@@ -15,6 +15,7 @@ import dev.lockstep.disk.folder.OrdinaryUser;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.owners.LocalUsers;
+import dev.lockstep.disk.owners.OwnerRules;
 import dev.lockstep.disk.owners.Owners;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,13 +84,13 @@ final class OwnerNumbersTest {
     }
 
     @Test
-    void rootOwnershipAndSetgidAreNotAppliedUnlessNumericOwnersAreEnabled() throws Exception {
+    void rootOwnershipAndSetgidAreAlsoAppliedWithOwnersByName() throws Exception {
         solo.start();
         peerMakes("web", DIRECTORY, 02775, "www-data");
-        peerMakes("web/key", SoloFolder.file("secret"), 0644, "+0", "secret");
+        peerMakes("web/key", SoloFolder.file("secret"), 0644, "root", "secret");
         solo.awaitSettled();
-        assertThat(onDisk("web")).isEqualTo("775 33:33");
-        assertThat(onDisk("web/key")).isEqualTo("644 33:33");
+        assertThat(onDisk("web")).isEqualTo("2775 33:33");
+        assertThat(onDisk("web/key")).isEqualTo("644 0:0");
     }
 
     @Test
@@ -112,49 +113,38 @@ final class OwnerNumbersTest {
         Files.move(at("next"), at("key"), StandardCopyOption.REPLACE_EXISTING);
         solo.awaitSettled();
         assertThat(agreed("f")).isEqualTo("600 +1:www-data");
-        assertThat(agreed("key")).isEqualTo("600 +0:+0");
+        assertThat(agreed("key")).isEqualTo("600 root:root");
         assertThat(solo.conflictCopies()).isEmpty();
     }
 
     @Test
-    void preexistingStickyBitIsReportedButNotReplicated() throws Exception {
-        set(Files.createDirectory(at("tmp")), 0, 01777);
+    void setgidAndStickyBitsAreAlsoReplicatedWithOwnersByName() throws Exception {
+        set(Files.createDirectory(at("team")), 33, 02770);
+        Files.createDirectory(at("drop"));
         solo.start();
-        solo.peerAgreesOnOwnerNumbers();
-        assertQuiet("");
-        assertThat(droppedBits()).containsExactly("tmp: the sticky bit is not replicated");
-        peerSets("tmp", new Attributes(02770, 0, "+33", "+33"));
-        assertThat(onDisk("tmp")).isEqualTo("3770 33:33");
-        assertThat(agreed("tmp")).isEqualTo("2770 +33:+33");
+        assertThat(agreed("team")).isEqualTo("2770 www-data:www-data");
 
-        peerSets("tmp", new Attributes(03770, 0, "+33", "+33"));
+        set(at("drop"), 0, 01777);
+        set(at("team"), 33, 0770);
+        solo.awaitSettled();
+        assertThat(agreed("drop")).isEqualTo("1777 root:root");
+        assertThat(agreed("team")).isEqualTo("770 www-data:www-data");
         assertThat(droppedBits()).isEmpty();
     }
 
     @Test
-    void droppedBitsAreReportedWithOwnersByNameUntilTheyAreRemoved() throws Exception {
-        set(Files.createDirectories(at("a/team")), 33, 02770);
-        Files.createDirectory(at("a/team/inherits"));
-        Files.createDirectory(at("drop"));
-        solo.start();
-        assertThat(droppedBits()).containsExactly("a/team: the setgid bit is not replicated");
-
-        set(at("drop"), 0, 03755);
-        Files.move(at("a"), at("b"));
-        solo.awaitSettled();
-        String[] both = {
-            "b/team: the setgid bit is not replicated", "drop: the setgid and sticky bits are not replicated"
-        };
-        assertThat(droppedBits()).containsExactlyInAnyOrder(both);
-        solo.stop();
-        solo.start();
-        assertThat(droppedBits()).containsExactlyInAnyOrder(both);
-
-        set(at("drop"), 0, 0755);
-        Files.delete(at("b/team/inherits"));
-        Files.delete(at("b/team"));
-        solo.awaitSettled();
-        assertThat(droppedBits()).isEmpty();
+    void setgidBitThatTheNodeCannotSetIsReported() throws Exception {
+        OrdinaryUser.own(home);
+        set(at(""), 65_534, 02755);
+        OrdinaryUser.run(() -> {
+            solo.start();
+            peerMakes("team", DIRECTORY, 02775, "+65534");
+            solo.awaitSettled();
+            solo.stop();
+            solo.start();
+            assertThat(droppedBits()).containsExactly("team: the setgid bit is not set on this server");
+            return null;
+        });
     }
 
     private List<String> droppedBits() {
@@ -228,7 +218,7 @@ final class OwnerNumbersTest {
         solo.peerAgreesOnOwnerNumbers();
         allow("f", "u::rw,u:2:r,u:33:r,g::-,m::r,o::-");
         solo.awaitSettled();
-        assertThat(agreed("f")).isEqualTo("600 :,u::rw,u:+2:r,u:www-data:r,g::-,m::r,o::-");
+        assertThat(agreed("f")).isEqualTo("600 root:root,u::rw,u:+2:r,u:www-data:r,g::-,m::r,o::-");
     }
 
     @Test
@@ -263,7 +253,7 @@ final class OwnerNumbersTest {
 
     @Test
     void ownerNameBecomesAUidOnlyIfLocalAndReplicatedAttributesMatch() {
-        Owners owners = new Owners(() -> 0, () -> true);
+        Owners owners = new Owners(() -> 0, OwnerRules.BY_NUMBER);
         Stamp web = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02750, 2, 33, 33, "", null);
         assertThat(owners.inNumbers(
                         new Attributes(01750, 0, "www-data", ",u::rwx,u:daemon:r,g::-,m::r,o::-"), web.ownedBy(33, 0)))
@@ -277,7 +267,7 @@ final class OwnerNumbersTest {
 
     @Test
     void nonRootApiCallerBecomesTheOwnerOfANewDirectory() {
-        LocalUsers users = new LocalUsers(() -> 0, () -> true);
+        LocalUsers users = new LocalUsers(() -> 0, OwnerRules.BY_NUMBER);
         Stamp team = new Stamp(Kind.DIRECTORY, 0, 1, 0, 0, 0, 0, 02775, 2, 1, 1, "", null);
         assertThat(users.ofNew(33, Kind.DIRECTORY, team)).isEqualTo(new Attributes(02755, 0, "+33", "+1"));
         assertThat(users.ofNew(0, Kind.FILE, team)).isEqualTo(new Attributes(0644, 0, "", "+1"));

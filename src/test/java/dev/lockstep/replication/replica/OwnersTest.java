@@ -37,6 +37,7 @@ final class OwnersTest {
     private static final String STRANGER = "nobody-has-this-name";
     private static final int NAMELESS = 987_654;
     private static final String NUMBER = "+" + NAMELESS;
+    private static final String SUBSTITUTES = OwnedFolder.SUBSTITUTE + ":" + OwnedFolder.SUBSTITUTE;
     private static final String PAYROLL = "u::rw,u:daemon:r,g::-,m::r,o::-";
     private static final String TEAM =
             "u::rwx,g::rx,g:daemon:rwx,m::rwx,o::-,d:u::rwx,d:g::rx,d:g:daemon:rwx,d:m::rwx,d:o::-";
@@ -86,23 +87,24 @@ final class OwnersTest {
 
     @Test
     void editKeepsAFileOwnerThatDoesNotExistLocally() throws Exception {
-        assertWhatCannotBeSetIsKept(STRANGER, "does not exist here");
+        assumeMayChown();
+        assertWhatCannotBeSetIsKept(STRANGER, SUBSTITUTES, "does not exist here");
     }
 
     @Test
     void clusterKeepsTheFileOwnerEvenIfOneNodeCannotChown() throws Exception {
         OrdinaryUser.own(home);
         OrdinaryUser.run(() -> {
-            assertWhatCannotBeSetIsKept(WEB, "is not set here");
+            assertWhatCannotBeSetIsKept(WEB, owner(""), "is not set here");
             return null;
         });
     }
 
-    private void assertWhatCannotBeSetIsKept(String name, String reason) throws Exception {
+    private void assertWhatCannotBeSetIsKept(String name, String substitutes, String reason) throws Exception {
         solo.start();
         peerMakes("f", SoloFolder.file("content"), name, "content");
         awaitThere("f");
-        assertThat(owner("f")).isEqualTo(owner(""));
+        assertThat(owner("f")).isEqualTo(substitutes);
         assertNothingIsProposed();
         assertThat(unset()).isEqualTo("group %s %s, user %s %s".formatted(name, reason, name, reason));
 
@@ -114,7 +116,7 @@ final class OwnersTest {
     }
 
     @Test
-    void fileKeepsItsLocalOwnerIfARemoteEditSetsAnUnknownOwner() throws Exception {
+    void previousOwnerLosesTheFileIfARemoteEditSetsAnUnknownOwner() throws Exception {
         assumeMayChown();
         solo.start();
         peerMakes("f", SoloFolder.file("one"), WEB, "one");
@@ -129,12 +131,12 @@ final class OwnersTest {
                         new Attributes(0640, 2, STRANGER, "")),
                 "two");
         solo.until(() -> solo.files().containsValue("two"));
-        assertThat(owner("f")).isEqualTo(WEB + ":" + WEB);
+        assertThat(owner("f")).isEqualTo(OwnedFolder.SUBSTITUTE + ":" + WEB);
         assertNothingIsProposed();
     }
 
     @Test
-    void receivedFileInheritsTheDirectoryOwnerIfRootOwnsTheOriginal() throws Exception {
+    void onlyAFileWithoutAnOwnerInheritsTheDirectoryOwner() throws Exception {
         assumeMayChown();
         give("", WEB);
         solo.start();
@@ -142,11 +144,10 @@ final class OwnersTest {
         peerMakes("unnamed", SoloFolder.file("unnamed"), "", "unnamed");
         Files.writeString(solo.folder.resolve("local"), "local");
         solo.awaitSettled();
-        assertThat(owner("named")).isEqualTo(WEB + ":" + WEB);
+        assertThat(owner("named")).isEqualTo("root:root");
         assertThat(owner("unnamed")).isEqualTo(WEB + ":" + WEB);
         assertThat(owner("local")).isEqualTo("root:root");
-        assertThat(solo.entry("local").attributes().owner()).isEmpty();
-        assertThat(solo.entry("local").attributes().group()).isEmpty();
+        assertThat(owners("local")).isEqualTo("root:root");
     }
 
     @Test
@@ -194,7 +195,7 @@ final class OwnersTest {
         solo.start();
         peerMakes("f", SoloFolder.file("content"), "+" + web, "content");
         awaitThere("f");
-        assertThat(owner("f")).isEqualTo("root:root");
+        assertThat(owner("f")).isEqualTo(SUBSTITUTES);
         assertNothingIsProposed();
         assertThat(unset()).isEqualTo("group %s is %s here, user %s is %s here".formatted(web, WEB, web, WEB));
 
@@ -226,7 +227,7 @@ final class OwnersTest {
     }
 
     @Test
-    void remoteChownToRootRequiresARootOwnedParentDirectory() throws Exception {
+    void remoteChownToRootIsAppliedInAnyDirectory() throws Exception {
         assumeMayChown();
         solo.start();
         peerMakes("jail", new Content.Directory(), WEB);
@@ -234,22 +235,12 @@ final class OwnersTest {
         awaitThere("jail/f");
         solo.peerCommits(owners("jail/f", "root", "root"));
         assertNothingIsProposed();
-        assertThat(owner("jail/f"))
-                .as("a node cannot make another node create files owned by root")
-                .isEqualTo(WEB + ":" + WEB);
-        assertThat(unset()).isEqualTo("group root is not set here, user root is not set here");
-
-        solo.peerCommits(owners("jail", "root", "root"));
-        solo.until(() -> owner("jail").equals("root:root"));
-        give("jail/f", "root");
-        assertNothingIsProposed();
-        solo.stop();
-        solo.start();
-        assertThat(unset()).as("after the scan at the restart").isEmpty();
+        assertThat(owner("jail/f")).isEqualTo("root:root");
+        assertThat(unset()).isEmpty();
     }
 
     @Test
-    void rootOwnershipIsReplicatedOnlyAfterAnExplicitChown() throws Exception {
+    void rootOwnershipIsReplicatedAfterAChownAndAfterAReplacement() throws Exception {
         assumeMayChown();
         for (String path : new String[] {"given", "replaced"}) {
             Files.writeString(solo.folder.resolve(path), "content");
@@ -261,7 +252,7 @@ final class OwnersTest {
         Files.move(solo.folder.resolve("new"), solo.folder.resolve("replaced"), StandardCopyOption.REPLACE_EXISTING);
         solo.awaitSettled();
         assertThat(owners("given")).isEqualTo("root:root");
-        assertThat(owners("replaced")).isEqualTo(":");
+        assertThat(owners("replaced")).isEqualTo("root:root");
         assertNothingIsProposed();
     }
 
@@ -317,19 +308,19 @@ final class OwnersTest {
         allow("f", 0640, PAYROLL.replace("daemon", "1"));
         allow("team", 0770, TEAM.replace("daemon", "1"));
         solo.awaitSettled();
-        assertThat(agreed("f")).isEqualTo("600 ," + PAYROLL);
-        assertThat(agreed("team")).isEqualTo("750 ," + TEAM);
+        assertThat(agreed("f")).isEqualTo("600 root," + PAYROLL);
+        assertThat(agreed("team")).isEqualTo("750 root," + TEAM);
         assertThat(solo.entry("f").revision())
                 .as("the content revision is unchanged")
                 .isEqualTo(before.revision());
 
         Files.setPosixFilePermissions(solo.folder.resolve("f"), PosixFilePermissions.fromString("rw----r--"));
         solo.awaitSettled();
-        assertThat(agreed("f")).as("chmod has changed the mask").isEqualTo("600 ,u::rw,u:daemon:r,g::-,m::-,o::r");
+        assertThat(agreed("f")).as("chmod has changed the mask").isEqualTo("600 root,u::rw,u:daemon:r,g::-,m::-,o::r");
         assertNothingIsProposed();
         allow("f", 0604, "");
         solo.awaitSettled();
-        assertThat(agreed("f")).isEqualTo("604 ");
+        assertThat(agreed("f")).isEqualTo("604 root");
     }
 
     @Test
@@ -350,7 +341,7 @@ final class OwnersTest {
         assertThat(agreed("f")).isEqualTo("600 ," + list);
         allow("f", 0640, "u::rw,u:1:-,g::-,m::r,o::-");
         solo.awaitSettled();
-        assertThat(agreed("f")).isEqualTo("600 ,u::rw,u:daemon:-,u:" + STRANGER + ":rw,g::-,m::r,o::-");
+        assertThat(agreed("f")).isEqualTo("600 root,u::rw,u:daemon:-,u:" + STRANGER + ":rw,g::-,m::r,o::-");
     }
 
     @Test
@@ -360,7 +351,7 @@ final class OwnersTest {
         String list = "u::rw,u:%s:r,u:%s:r,g::-,m::r,o::-";
         allow("f", 0640, list.formatted(1, NAMELESS));
         solo.start();
-        assertThat(agreed("f")).isEqualTo("600 ," + list.formatted(NUMBER, "daemon"));
+        assertThat(agreed("f")).isEqualTo("600 root," + list.formatted(NUMBER, "daemon"));
         peerMakes("g", SoloFolder.file("content"), 0600, "," + list.formatted(NUMBER, "daemon"), "content");
         awaitThere("g");
         assertThat(allowed("g")).isEqualTo("640 " + list.formatted(1, NAMELESS));
@@ -379,9 +370,9 @@ final class OwnersTest {
         allow("f", 0640, PAYROLL.replace("daemon", "1"));
         IndexRecord record = requireNonNull(solo.recorded("f"));
         solo.index.put(record.seen(stamp("f").having(null), true));
-        assertThat(agreed("f")).isEqualTo("640 ");
+        assertThat(agreed("f")).isEqualTo("640 root");
         solo.start();
-        assertThat(agreed("f")).isEqualTo("600 ," + PAYROLL);
+        assertThat(agreed("f")).isEqualTo("600 root," + PAYROLL);
         assertNothingIsProposed();
     }
 
@@ -390,7 +381,7 @@ final class OwnersTest {
     void nodeAppliesAclsThatAnOlderReleaseIgnored() throws Exception {
         assumeLists();
         solo.start();
-        peerMakes("f", SoloFolder.file("content"), 0600, WEB + "," + PAYROLL, "content");
+        peerMakes("f", SoloFolder.file("content"), new Attributes(0600, 1, "root", WEB + "," + PAYROLL), "content");
         awaitThere("f");
         solo.awaitSettled();
         solo.stop();
@@ -407,8 +398,8 @@ final class OwnersTest {
     void aclsAreNotMistakenForEditsAfterAPowerLoss() throws Exception {
         assumeLists();
         solo.start();
-        peerMakes("f", SoloFolder.file("content"), 0600, "," + PAYROLL, "content");
-        peerMakes("team", new Content.Directory(), 0750, "," + TEAM);
+        peerMakes("f", SoloFolder.file("content"), new Attributes(0600, 1, "root", "root," + PAYROLL), "content");
+        peerMakes("team", new Content.Directory(), new Attributes(0750, 1, "root", "root," + TEAM));
         awaitThere("team");
         solo.awaitSettled();
         solo.stop();
@@ -468,13 +459,14 @@ final class OwnersTest {
     // --- the cluster ---
 
     private void peerMakes(String path, Content content, int mode, String group, String... contents) {
-        Attributes attributes = new Attributes(mode, 1, "", group);
-        solo.peerCommits(
-                new Change.Put(solo.entryPath(path), Optional.empty(), Revision.NONE, content, attributes), contents);
+        peerMakes(path, content, new Attributes(mode, 1, "", group), contents);
     }
 
     private void peerMakes(String path, Content content, String owner, String... contents) {
-        Attributes attributes = new Attributes(0640, 1, owner, owner);
+        peerMakes(path, content, new Attributes(0640, 1, owner, owner), contents);
+    }
+
+    private void peerMakes(String path, Content content, Attributes attributes, String... contents) {
         solo.peerCommits(
                 new Change.Put(solo.entryPath(path), Optional.empty(), Revision.NONE, content, attributes), contents);
     }

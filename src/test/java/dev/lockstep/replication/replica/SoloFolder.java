@@ -37,6 +37,7 @@ import dev.lockstep.disk.folder.NativeFolderRoot;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.MemoryIndexStore;
+import dev.lockstep.disk.owners.MachineAccounts;
 import dev.lockstep.history.verify.Scrub;
 import dev.lockstep.interfaces.node.FatalErrors;
 import dev.lockstep.replication.propose.Proposer;
@@ -104,6 +105,9 @@ public final class SoloFolder {
     /// While this is true, commits update the catalog but are not passed to the replica. This simulates commits
     /// that arrive in a Raft snapshot.
     boolean isLogCut;
+
+    /// The users and groups that the replica knows from its next start.
+    MachineAccounts accounts = MachineAccounts.SYSTEM;
 
     /// Receives the directories whose watch has to be added or removed.
     Consumer<RelativePath> refreshWatch = _ -> {};
@@ -281,7 +285,8 @@ public final class SoloFolder {
                         fatal),
                 new FolderReplica.Watching(
                         () -> drain.get(), directory -> {}, _ -> false, directory -> refreshWatch.accept(directory)),
-                thresholds);
+                thresholds,
+                accounts);
         replica = started;
         started.prefer(precedence);
         Scrub reader = new Scrub(index, root, started.repairs()::replaceDamaged);

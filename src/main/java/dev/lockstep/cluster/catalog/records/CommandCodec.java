@@ -74,6 +74,15 @@ public final class CommandCodec {
     /// edit no longer follows a file into a recycle bin.
     public static final int DISCARDING_MOVES = 6;
 
+    /// The first log format in which a group with its access control lists may be longer than a name.
+    public static final int LONG_LISTS = 8;
+
+    /// The first log format in which a deleted directory is created again with its former owner and permissions.
+    public static final int DELETED_DIRECTORIES = 8;
+
+    /// The first log format that only members use which record root as an owner, and the bits of directories.
+    public static final int ALL_OWNERS = 8;
+
     /// The first log format that supports [Command.SwapLock].
     private static final int LOCKS = 6;
 
@@ -375,6 +384,7 @@ public final class CommandCodec {
             throw new IllegalArgumentException("a change has content but no attributes");
         }
         requireMode(put.getAttributes().getMode(), format);
+        requireGroup(put.getAttributes().getGroup(), format);
         boolean isIgnored = format < EXTENDED_ATTRIBUTES
                 && !put.getAttributes().getExtended().isEmpty();
         Attributes attributes =
@@ -454,8 +464,15 @@ public final class CommandCodec {
         }
     }
 
+    private static void requireGroup(String group, int format) {
+        if (format < LONG_LISTS && !Attributes.isName(group)) {
+            throw new IllegalArgumentException("the name of the user or group is not valid");
+        }
+    }
+
     private static Change setAttributes(Wire.SetAttributes set, int format) {
         requireMode(set.getMode(), format);
+        requireGroup(set.getGroup(), format);
         return new Change.SetAttributes(
                 new EntryId(set.getEntry()),
                 set.hasMode() ? OptionalInt.of(set.getMode()) : OptionalInt.empty(),

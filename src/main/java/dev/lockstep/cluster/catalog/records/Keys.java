@@ -29,6 +29,8 @@ public final class Keys {
     static final Bytes REMOVAL = Bytes.utf8("m");
     /// This key exists if the cluster replicates owners by numeric id.
     public static final Bytes OWNER_NUMBERS = Bytes.utf8("s");
+    /// The key of the log index at which the cluster began to record all owners and directory bits.
+    public static final Bytes OWNERS_SINCE = Bytes.utf8("O");
     /// The key that stores which extended attributes the cluster replicates. It is absent if there are none.
     public static final Bytes EXTENDED_ATTRIBUTES = Bytes.utf8("v");
 
@@ -42,6 +44,8 @@ public final class Keys {
 
     /// The key of the id of the last [Command.NoteRecovery].
     public static final Bytes RECOVERY = Bytes.utf8("E");
+
+    private static final byte DELETED_DIRECTORY = 'D';
 
     static final byte ANSWER = 'w';
     public static final byte CONFLICT_COPY = 'x';
@@ -77,6 +81,10 @@ public final class Keys {
 
     public static Bytes entry(EntryId id) {
         return ofId(ENTRY, id);
+    }
+
+    public static Bytes deletedDirectory(int slot) {
+        return ofId(DELETED_DIRECTORY, new EntryId(slot));
     }
 
     public static Bytes conflictCopy(EntryId id) {

@@ -16,12 +16,6 @@ import java.util.function.UnaryOperator;
 public final class AccessList {
     public static final AccessList NONE = new AccessList();
 
-    /// The maximum number of entries in an ACL. In a longer ACL, the entries of all named users and groups are
-    /// merged into one anonymous entry. That entry gets only the permissions that all merged entries have in
-    /// common.
-    static final int RULES_MAX = 64;
-
-    private static final String NAMELESS = "u:-1";
     private static final String OWNER = "u:";
     private static final String GROUP = "g:";
     private static final String MASK = "m:";
@@ -91,7 +85,7 @@ public final class AccessList {
     public static AccessList decode(ByteBuffer attribute) {
         AccessList list = new AccessList();
         ByteBuffer in = attribute.order(ByteOrder.LITTLE_ENDIAN);
-        boolean isLong = in.remaining() > HEADER_BYTES + RULES_MAX * RULE_BYTES;
+
         in.position(in.position() + HEADER_BYTES);
         while (in.remaining() >= RULE_BYTES) {
             int tag = in.getShort();
@@ -99,7 +93,7 @@ public final class AccessList {
             int id = in.getInt();
             boolean isNamed = !TAGS.contains(tag);
             String who = KINDS.get(TAGS.indexOf(isNamed ? tag / 2 : tag)) + (isNamed ? id : "");
-            list.rules.merge(isNamed && isLong ? NAMELESS : who, permissions, (some, others) -> some & others);
+            list.rules.merge(who, permissions, (some, others) -> some & others);
         }
         return list;
     }
@@ -146,11 +140,6 @@ public final class AccessList {
         if (rules.containsKey(MASK) && permissions(MASK) == 0) {
             // With an empty mask, Linux uses only the permission bits (acl_permission_check in fs/namei.c).
             return has(groups.contains(group) ? 0 : permissions(OTHERS), wanted);
-        }
-        if (rules.containsKey(NAMELESS)) {
-            // The entries of an overlong ACL were merged, so it is unknown whether this user had an entry. Grant
-            // only the permissions that the user would have in either case.
-            return has(masked(permissions(NAMELESS)) & masked(permissions(GROUP)) & permissions(OTHERS), wanted);
         }
         if (rules.containsKey(OWNER + user)) {
             return has(masked(permissions(OWNER + user)), wanted);
@@ -211,6 +200,36 @@ public final class AccessList {
         if ((changed & ALL) != 0) {
             list.rules.put(OTHERS, mode & ALL);
         }
+        return list;
+    }
+
+    /// Returns this list for a copy that has another owner. The original's owner then falls into some other class,
+    /// so no class may have a permission that the owner lacks.
+    public AccessList forOtherOwner() {
+        AccessList list = new AccessList();
+        rules.forEach((who, permissions) ->
+                list.rules.put(who, who.equals(MASK) ? permissions : permissions & permissions(OWNER)));
+        return list;
+    }
+
+    /// Returns this list for a copy whose group has no members. The members of the original's group then count as
+    /// others, so others may not have a permission that the group lacks.
+    public AccessList forEmptyGroup() {
+        AccessList list = new AccessList();
+        list.rules.putAll(rules);
+        list.rules.put(OTHERS, permissions(OTHERS) & masked(permissions(GROUP)));
+        return list;
+    }
+
+    /// Like [#forEmptyGroup], for a copy whose group has other members. On the original, these count as others or
+    /// as members of a named group, so they get only what all of those have.
+    public AccessList forOtherGroup() {
+        AccessList list = forEmptyGroup();
+        int common = list.permissions(OTHERS);
+        for (String who : named()) {
+            common &= who.startsWith(GROUP) ? permissions(who) : ALL;
+        }
+        list.rules.put(GROUP, common);
         return list;
     }
 

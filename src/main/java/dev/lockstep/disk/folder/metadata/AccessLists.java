@@ -19,8 +19,7 @@ public record AccessLists(AccessList access, AccessList defaults) {
     public static final AccessLists NONE = new AccessLists(AccessList.NONE, AccessList.NONE);
 
     private static final String DEFAULT = "d:";
-    private static final String RULE = "(?:d:)?(?:[ug]:[^,]*|[mo]:):(?:-|r?w?x?)";
-    private static final Pattern TEXT = Pattern.compile(RULE + "(?:," + RULE + ")*");
+    private static final Pattern RULE = Pattern.compile("(?:d:)?(?:[ug]:[^,]*|[mo]:):(?:-|r?w?x?)");
 
     public static AccessLists parse(String text) {
         if (text.isEmpty()) {
@@ -81,9 +80,7 @@ public record AccessLists(AccessList access, AccessList defaults) {
     public static String groupIn(String replicated) {
         int comma = replicated.indexOf(',');
         boolean isFollowed = comma >= 0
-                && TEXT.matcher(replicated)
-                        .region(comma + 1, replicated.length())
-                        .matches();
+                && Stream.of(replicated.substring(comma + 1).split(",", -1)).allMatch(RULE.asMatchPredicate());
         return isFollowed ? replicated.substring(0, comma) : replicated;
     }
 
@@ -97,6 +94,6 @@ public record AccessLists(AccessList access, AccessList defaults) {
     /// only the name if the lists are empty or too long, or if a user or group name contains a comma.
     public String behind(String group) {
         String replicated = isEmpty() ? group : group + "," + this;
-        return Attributes.isName(replicated) && in(replicated).equals(this) ? replicated : group;
+        return Attributes.isGroupField(replicated) && in(replicated).equals(this) ? replicated : group;
     }
 }

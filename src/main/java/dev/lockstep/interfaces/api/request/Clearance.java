@@ -158,8 +158,13 @@ public final class Clearance {
             }
 
             @Override
-            public NewAttributes fresh() {
-                return fresh;
+            public Attributes ofDirectory(Attributes old) {
+                if (!isGuest || access.isOwner(user, old)) {
+                    return old;
+                }
+                return old.isPrivate()
+                        ? new Attributes(0700, 0, fresh.directory().owner(), "")
+                        : fresh.directory();
             }
         };
     }

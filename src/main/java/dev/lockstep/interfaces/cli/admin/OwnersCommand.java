@@ -25,8 +25,7 @@ public final class OwnersCommand extends ApiCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "KIND",
-            description = "Specify `numbers` to switch to numeric user and group ids. With numeric ids, root's files"
-                    + " are owned by root on all servers, and directories keep their setgid and sticky bits.")
+            description = "Specify `numbers` to switch to numeric user and group ids.")
     private String kind = "";
 
     @Option(

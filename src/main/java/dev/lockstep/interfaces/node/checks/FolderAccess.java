@@ -15,6 +15,7 @@ import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.PlainMode;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.owners.LocalUsers;
+import dev.lockstep.disk.owners.OwnerRules;
 import dev.lockstep.history.edit.NewAttributes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +62,7 @@ public final class FolderAccess implements AutoCloseable {
         this.location = folder.toRealPath();
         this.folder = RelativePath.of(location.toString().substring(1));
         this.catalog = catalog;
-        this.users = new LocalUsers(System::nanoTime, catalog::hasOwnerNumbers);
+        this.users = new LocalUsers(System::nanoTime, new OwnerRules(catalog::hasOwnerNumbers, catalog::hasLongLists));
         this.self = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     }
 
@@ -177,9 +178,8 @@ public final class FolderAccess implements AutoCloseable {
             } else if (i == (isThere ? entries.size() - 2 : entries.size() - 1)) {
                 needed |= wish == Wish.DELETE || (!isThere && wish == Wish.WRITE) ? LocalUsers.WRITE : 0;
             }
-            // The catalog records no owner for an entry that root has created. Such an entry belongs to root on
-            // the node where it was created, and to the owner of its parent directory on the other nodes. Access
-            // is allowed if either ownership allows it.
+            // An entry without a recorded owner belongs to the owner of its parent directory, or to root on the
+            // node where root created it under an older release. Access is allowed if either ownership allows it.
             owner = agreed.owner().isEmpty() ? owner : agreed.owner();
             Attributes elsewhere = agreed.ownedBy(owner, agreed.group());
             if (!users.may(user, needed, agreed) && !users.may(user, needed, elsewhere)) {

@@ -31,7 +31,7 @@ public final class OwnerSwitch implements TurnTaker {
         for (Inode inode : observation.differing()) {
             Item item = observation.item(inode);
             if (item != null && index.record(inode) == null && index.at(item.diskName()) == null) {
-                observation.see(item.with(owners.attributesOf(item.stamp(), null, null)));
+                observation.see(item.with(owners.attributesOf(item.stamp())));
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.replica.outbound;
 
+import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Proposal;
 import dev.lockstep.disk.index.Inode;
@@ -127,9 +128,12 @@ final class QueuedChanges {
     }
 
     static int contentBytes(Step.ProposedChange proposed) {
-        return proposed.change().first() instanceof Change.Put put
-                ? put.content().inlineBytes()
-                        + put.attributes().extended().encoded().size()
-                : 0;
+        return switch (proposed.change().first()) {
+            case Change.Put put ->
+                put.content().inlineBytes() + put.attributes().variableBytes();
+            case Change.SetAttributes set ->
+                set.group().map(Attributes::listBytes).orElse(0);
+            default -> 0;
+        };
     }
 }

@@ -238,7 +238,7 @@ public final class Leftovers {
                         diskName,
                         new Content.Directory(),
                         name.revision(),
-                        owners.attributesOf(made, null, null),
+                        owners.attributesOf(made),
                         false,
                         Optional.empty(),
                         made,

@@ -224,8 +224,11 @@ public final class DirectoryLister {
                 && !record.writer().isOpen()
                 && proof.isProof(record, stamp, Cause.SCAN);
         if (isSame) {
-            owners.compare(
-                    record.attributes(), record.stamp(), record.diskName().name());
+            owners.unset()
+                    .compare(
+                            record.attributes(),
+                            record.stamp(),
+                            record.diskName().name());
         }
         return isSame;
     }

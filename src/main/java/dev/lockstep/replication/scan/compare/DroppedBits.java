@@ -1,8 +1,8 @@
 package dev.lockstep.replication.scan.compare;
 
+import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
-import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
@@ -15,7 +15,6 @@ import java.util.Set;
 /// a later rescan finds the others. Only the control loop uses this class.
 public final class DroppedBits {
     private static final int KEPT_MAX = 20;
-    private static final int SETGID = 02000;
 
     private final ObservedFolder folder;
     private final Set<Inode> directories = new LinkedHashSet<>();
@@ -46,12 +45,11 @@ public final class DroppedBits {
             return Optional.empty();
         }
         int missing = bits & item.attributes().directoryBits();
-        // With owners by name, each server's directories inherit the setgid bit, so only its origin is reported.
-        Stamp parent = folder.owners().isByNumber() ? null : folder.stat(path.parent());
-        int shown = missing != 0 ? missing : parent == null ? bits : bits & ~(parent.mode() & SETGID);
-        String subject =
-                shown == SETGID ? "setgid bit is" : shown > SETGID ? "setgid and sticky bits are" : "sticky bit is";
-        String reason = "the " + subject + (missing == 0 ? " not replicated" : " not set on this server");
-        return shown == 0 ? Optional.empty() : Optional.of(new Problem(path, reason));
+        int shown = missing != 0 ? missing : bits;
+        String subject = shown == Attributes.SETGID
+                ? "setgid bit is"
+                : shown == Attributes.STICKY ? "sticky bit is" : "setgid and sticky bits are";
+        return Optional.of(
+                new Problem(path, "the " + subject + (missing == 0 ? " not replicated" : " not set on this server")));
     }
 }

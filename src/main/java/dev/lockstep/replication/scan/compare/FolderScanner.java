@@ -631,16 +631,26 @@ public final class FolderScanner {
 
     private Attributes attributes(Inode inode, DiskName diskName, Stamp stamp) {
         IndexRecord base = base(inode, diskName);
-        return base == null
-                ? owners.attributesOf(stamp, null, null)
+        if (base == null) {
+            Item directory = observation.item(diskName.directory());
+            return directory == null
+                    ? owners.attributesOf(stamp)
+                    : owners.attributesBelow(stamp, directory.attributes(), directory.stamp());
+        }
+        Attributes seen = base.intent().isPresent() && base.inode().equals(inode)
+                ? owners.attributesAfter(base.intent().get().attributes(), stamp, base.attributes(), base.stamp())
                 : owners.attributesOf(stamp, base.attributes(), base.stamp());
+        IndexRecord replaced = Owners.namesSubstitute(seen) ? index.at(diskName) : null;
+        return replaced == null ? seen : owners.savedOver(seen, replaced.attributes());
     }
 
     private void see(Item item) {
         IndexRecord record = index.record(item.inode());
         observation.see(item);
         if (record != null) {
-            owners.compare(record.attributes(), record.stamp(), item.diskName().name());
+            owners.unset()
+                    .compare(
+                            record.attributes(), record.stamp(), item.diskName().name());
         }
     }
 

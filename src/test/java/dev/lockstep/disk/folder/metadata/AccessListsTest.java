@@ -33,8 +33,9 @@ final class AccessListsTest {
         assertThat(AccessLists.parse(PAYROLL).behind("a,b"))
                 .as("the group name contains a comma")
                 .isEqualTo("a,b");
-        String many =
-                IntStream.range(0, 30).mapToObj(one -> "u:user" + one + ":r").collect(Collectors.joining(","));
+        String many = IntStream.range(0, 40_000)
+                .mapToObj(one -> "u:user" + one + ":r")
+                .collect(Collectors.joining(","));
         assertThat(AccessLists.parse("u::rw,g::r,m::r,o::-," + many).behind("staff"))
                 .isEqualTo("staff");
     }
@@ -49,12 +50,13 @@ final class AccessListsTest {
     }
 
     @Test
-    void oversizedAclCollapsesItsNamedEntriesIntoOneRestrictiveEntry() {
-        String many = IntStream.range(0, AccessList.RULES_MAX)
-                .mapToObj(one -> "g:" + (100 + one) + (one == 7 ? ":r" : ":rw"))
+    void longestAclOfTheKernelIsKeptWhole() {
+        String many = IntStream.range(0, 8187)
+                .mapToObj(one -> "g:" + (100_000 + one) + (one == 7 ? ":r" : ":rw"))
                 .collect(Collectors.joining(","));
-        AccessList list = AccessLists.parse("u::rw,g::rw,m::rw,o::r," + many).access();
-        assertThat(AccessList.decode(list.encode())).hasToString("u::rw,u:-1:r,g::rw,m::rw,o::r");
+        AccessLists lists = AccessLists.parse("u::rw,g::rw,m::rw,o::r," + many);
+        assertThat(AccessList.decode(lists.access().encode())).isEqualTo(lists.access());
+        assertThat(AccessLists.in(lists.behind("staff"))).isEqualTo(lists);
     }
 
     /// On a file system without ACLs, the permission bits must not give anybody more access than the ACL did.
