@@ -343,6 +343,18 @@ final class MirrorIT {
         assertThat(modes(". key")).containsExactly("700", "600");
     }
 
+    @Test
+    void takeoverLeavesNoPrivateEntryToAnotherUserOrGroup() throws Exception {
+        assumeTrue(Disk.isPossible(), "only root can give files to other users");
+        change("mkdir -m 700 keys; echo 1 > keys/a; echo 2 > team; chmod 640 team; echo 3 > public");
+        Shell.in(home, "cp -a " + original + " copy; chown -R games copy/keys copy/public; chgrp games copy/team");
+
+        assertThat(once(0, "--theirs")).doesNotContain("was moved");
+
+        assertThat(Shell.in(copy, "stat -c %U:%G keys team public").lines())
+                .containsExactly("root:root", "root:root", "games:root");
+    }
+
     private List<String> modes(String paths) throws Exception {
         return Shell.in(copy, "stat -c %a " + paths).lines().toList();
     }

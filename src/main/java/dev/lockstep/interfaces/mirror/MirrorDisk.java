@@ -38,6 +38,13 @@ public record MirrorDisk(FolderRoot folder, FolderRoot state, IgnoredPaths exclu
         }
     }
 
+    /// Returns whether an entry has the owner and the group of the private directory, in which entries are
+    /// created.
+    boolean isOwn(Stamp found) throws FolderException {
+        Stamp own = state.stat(RelativePath.ROOT);
+        return own != null && own.owner() == found.owner() && own.group() == found.group();
+    }
+
     boolean isExcluded(RelativePath path, MirrorEntry entry) {
         return excluded.isIgnored(path, entry.isDirectory());
     }

@@ -28,6 +28,12 @@ public record MirrorEntry(long id, Content content, int mode, long mtimeNanos, R
         return content.isDirectory();
     }
 
+    /// Returns whether some users may not read the entry.
+    boolean isPrivate() {
+        int needed = isDirectory() ? 0055 : 0044;
+        return (mode & needed) != needed;
+    }
+
     MirrorEntry withStamp(long newStamp) {
         return new MirrorEntry(id, content, mode, mtimeNanos, changed, newStamp);
     }

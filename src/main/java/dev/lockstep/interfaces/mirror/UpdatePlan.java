@@ -169,6 +169,10 @@ final class UpdatePlan {
     /// Returns whether the entry on disk is the wanted one, apart from its attributes.
     private boolean isReusable(RelativePath path, Stamp found, MirrorEntry wanted) throws IOException {
         MirrorEntry placed = state.entries().get(path);
+        if (placed == null && wanted.isPrivate() && !disk.isOwn(found)) {
+            // The mode would give access to an owner or group that the entry had before the mirror took it over.
+            return false;
+        }
         if (wanted.isDirectory()) {
             return found.kind() == Kind.DIRECTORY
                     && (placed == null || placed.id() == wanted.id())
