@@ -112,7 +112,7 @@ final class OwnerNumbersIT {
             cluster.startAll();
             Shell.in(first.folder(), FILES);
             cluster.awaitSame(SOON);
-            awaitStat(away, "web web/key", "web 775 33:33\nweb/key 600 33:33\n");
+            awaitStat(away, "web web/key", "web 2775 33:33\nweb/key 600 0:0\n");
             assertThat(owners(first).output()).isEqualTo("names\n");
             assertThat(first.httpApi().get("/v1/cluster").statusCode()).isEqualTo(200);
             away.term();

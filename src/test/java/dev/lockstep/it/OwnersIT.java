@@ -177,9 +177,11 @@ final class OwnersIT {
                 assertThat(node.status().get("inSync").asBoolean())
                         .as(node.id())
                         .isTrue();
-                assertThat(node.status().get("ownersUnset").asString())
-                        .as(node.id())
-                        .isEqualTo(node == ordinary.node(3) ? "" : unset);
+                Await.untilAsserted(
+                        "the owners are reported on " + node.id(),
+                        SOON,
+                        () -> assertThat(node.status().get("ownersUnset").asString())
+                                .isEqualTo(node == ordinary.node(3) ? "" : unset));
             }
         }
     }

@@ -148,12 +148,20 @@ public final class LocalUsers {
     /// @param rights the permissions to check, all of which are required
     /// @param entry the stat data of the file, including its access control lists
     public boolean may(int user, int rights, Stamp entry) {
-        return may(user, groupsOf(user), rights, entry);
+        return may(user, groupsOf(user), rights, entry, rules(entry));
     }
 
-    private static boolean may(int user, Set<Integer> groups, int rights, Stamp entry) {
+    private static AccessList rules(Stamp entry) {
         AccessList list = Owners.lists(entry).access();
-        AccessList rules = list.isEmpty() ? AccessList.of(entry.mode()) : list;
+        return list.isEmpty() ? AccessList.of(entry.mode()) : list;
+    }
+
+    /// Returns everything about a group that decides the access of its members to an entry.
+    private static List<Object> role(int group, Stamp entry, AccessList rules) {
+        return List.of(group == entry.group(), rules.rules().getOrDefault(Principals.group(String.valueOf(group)), -1));
+    }
+
+    private static boolean may(int user, Set<Integer> groups, int rights, Stamp entry, AccessList rules) {
         return checks(rights).allMatch(one -> rules.allows(one, user, groups, entry.owner(), entry.group()));
     }
 
@@ -170,6 +178,8 @@ public final class LocalUsers {
     /// @param open the stat data of the first entry, including its access control lists
     /// @param closed the stat data of the second entry, including its access control lists
     public boolean isAnybodyOnlyIn(Stamp open, int has, Stamp closed, int lacks) {
+        AccessList onOpen = rules(open);
+        AccessList onClosed = rules(closed);
         Set<Integer> named = new HashSet<>(List.of(open.owner(), closed.owner()));
         Set<Integer> teams = new HashSet<>(List.of(open.group(), closed.group(), STRANGER));
         for (Stamp entry : List.of(open, closed)) {
@@ -178,8 +188,11 @@ public final class LocalUsers {
             }
         }
         named.remove(0);
+        // Groups with the same permissions on both entries are interchangeable, and a list may have thousands.
+        Set<List<Object>> kinds = new HashSet<>();
+        teams.removeIf(team -> !kinds.add(List.of(role(team, open, onOpen), role(team, closed, onClosed))));
         BiPredicate<Integer, Set<Integer>> isOnlyIn =
-                (user, groups) -> may(user, groups, has, open) && !may(user, groups, lacks, closed);
+                (user, groups) -> may(user, groups, has, open, onOpen) && !may(user, groups, lacks, closed, onClosed);
         return named.stream().anyMatch(user -> isOnlyIn.test(user, groupsOf(user)))
                 || teams.stream()
                         .flatMap(one -> teams.stream().map(other -> Set.copyOf(List.of(one, other))))

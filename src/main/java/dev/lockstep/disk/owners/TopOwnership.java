@@ -1,5 +1,6 @@
 package dev.lockstep.disk.owners;
 
+import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.EntryPermissions;
@@ -113,7 +114,7 @@ public final class TopOwnership {
 
     private static String name(Accounts accounts, int id) {
         if (id == 0) {
-            return TopPermissions.ROOT;
+            return Attributes.ROOT;
         }
         String name = accounts.agreedName(id);
         // A comma would end an ACL entry.

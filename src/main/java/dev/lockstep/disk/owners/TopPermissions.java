@@ -1,12 +1,15 @@
 package dev.lockstep.disk.owners;
 
+import static dev.lockstep.base.model.Attributes.ROOT;
+import static dev.lockstep.base.model.Attributes.SETGID;
+import static dev.lockstep.base.model.Attributes.STICKY;
+
 import dev.lockstep.disk.folder.metadata.AccessList;
 import dev.lockstep.disk.folder.metadata.AccessLists;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /// The owner, group and permissions of a folder's top directory, in a form that can be compared between servers.
 /// The top directory has no entry in the catalog, so these values are not replicated like those of a file.
@@ -22,9 +25,6 @@ import java.util.stream.Collectors;
 /// @param isOwnedByNode whether the owner is the account that runs the node, which may access all files anyway
 public record TopPermissions(
         String owner, String group, int directoryBits, AccessLists lists, boolean isByNumber, boolean isOwnedByNode) {
-    static final String ROOT = "root";
-    static final int SETGID = 02000;
-    private static final int STICKY = 01000;
 
     private static final String USER = "u:";
     private static final String GROUP = "g:";
@@ -65,7 +65,7 @@ public record TopPermissions(
                 isOwnedByNode ? owner : limit.owner,
                 limit.group,
                 setgid | ((directoryBits | limit.directoryBits) & STICKY),
-                new AccessLists(list(rules), lists.defaults()),
+                new AccessLists(AccessList.of(rules), lists.defaults()),
                 isByNumber,
                 isOwnedByNode);
     }
@@ -73,11 +73,7 @@ public record TopPermissions(
     /// Returns these permissions for a directory whose group is not [#group()]. The members of both groups then
     /// change places with the other users, so each of them gets only the rights that all of them have.
     TopPermissions withoutGroup() {
-        Map<String, Integer> grants = grants();
-        Map<String, Integer> rules = rules(lists.access());
-        rules.put(OTHERS, common(grants, who -> who.equals(OTHERS) || who.equals(GROUP + group)));
-        rules.put(GROUP, common(grants, who -> !who.startsWith(USER)));
-        AccessLists narrowed = new AccessLists(list(rules), lists.defaults());
+        AccessLists narrowed = new AccessLists(lists.access().forOtherGroup(), lists.defaults());
         return new TopPermissions(owner, group, directoryBits & ~SETGID, narrowed, isByNumber, isOwnedByNode);
     }
 
@@ -85,7 +81,7 @@ public record TopPermissions(
     TopPermissions writableByOwner() {
         Map<String, Integer> rules = rules(lists.access());
         rules.put(USER, ALL);
-        AccessLists writable = new AccessLists(list(rules), lists.defaults());
+        AccessLists writable = new AccessLists(AccessList.of(rules), lists.defaults());
         return new TopPermissions(owner, group, directoryBits, writable, isByNumber, isOwnedByNode);
     }
 
@@ -127,27 +123,7 @@ public record TopPermissions(
     }
 
     private static Map<String, Integer> rules(AccessList list) {
-        Map<String, Integer> rules = new TreeMap<>();
-        for (String rule : list.isEmpty() ? new String[0] : list.toString().split(",", -1)) {
-            int end = rule.lastIndexOf(':');
-            String rights = rule.substring(end);
-            rules.put(
-                    rule.substring(0, end),
-                    (rights.contains("r") ? LocalUsers.READ : 0)
-                            | (rights.contains("w") ? LocalUsers.WRITE : 0)
-                            | (rights.contains("x") ? LocalUsers.SEARCH : 0));
-        }
-        return rules;
-    }
-
-    private static AccessList list(Map<String, Integer> rules) {
-        String text = rules.entrySet().stream()
-                .map(rule -> rule.getKey() + ":"
-                        + ((rule.getValue() & LocalUsers.READ) == 0 ? "" : "r")
-                        + ((rule.getValue() & LocalUsers.WRITE) == 0 ? "" : "w")
-                        + ((rule.getValue() & LocalUsers.SEARCH) == 0 ? "" : "x"))
-                .collect(Collectors.joining(","));
-        return AccessLists.parse(text).access();
+        return new TreeMap<>(list.rules());
     }
 
     /// Returns a short description for messages, such as `alice:staff 2770 with an ACL`.

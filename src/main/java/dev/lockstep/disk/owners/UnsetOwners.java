@@ -56,6 +56,14 @@ public final class UnsetOwners {
         }
     }
 
+    /// Call this when another node has changed the owner or permissions of an entry, with the entry's former state.
+    /// If that state was reported, a review finds out whether other entries still have the same problem.
+    public void superseded(Attributes agreed, Stamp left) {
+        if (!hasOwnersOf(agreed, left)) {
+            isCorrectable.set(true);
+        }
+    }
+
     /// Like [#compare], for the caller that makes the corrections. The privileges of a running node do not change,
     /// so what it has failed to set counts as correctable only during the first scan.
     ///

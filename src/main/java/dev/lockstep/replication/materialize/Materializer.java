@@ -334,6 +334,10 @@ public final class Materializer {
             index.put(base);
             return changed(at);
         }
+        if (!to.isAllowedAs(item.attributes())) {
+            owners.unset().superseded(item.attributes(), item.stamp());
+            owners.unset().compare(to, after, item.diskName().name());
+        }
         index.putLater(base.with(to).seen(after, false));
         observation.settle(item.inode());
         return new StepResult.Done();

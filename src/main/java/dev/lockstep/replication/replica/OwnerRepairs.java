@@ -33,8 +33,10 @@ import org.jspecify.annotations.Nullable;
 final class OwnerRepairs implements TurnTaker {
     private static final int RECORDS_PER_TURN = 256;
     private static final long PAUSE_NANOS = 1_000_000_000L;
-    /// The pause after a walk that has only met busy entries, as a multiple of the duration of that walk.
-    private static final int REST = 50;
+    /// The pause after a walk that has corrected nothing, as a multiple of the duration of that walk.
+    private static final int REST = 20;
+
+    private static final long REST_NANOS_MAX = 60 * PAUSE_NANOS;
     /// A walk waits while this many local changes are not committed, which bounds the changes that it adds.
     private static final int PENDING_MAX = 1000;
     /// The maximum number of remembered refusals. Further ones are attempted again in each walk.
@@ -139,8 +141,8 @@ final class OwnerRepairs implements TurnTaker {
         walk = null;
         isDue = current.hasCorrected || current.hasSkipped;
         owners.unset().endReview();
-        if (current.hasSkipped && !current.hasCorrected) {
-            nextNanos += REST * (nowNanos - current.begunNanos);
+        if (!current.hasCorrected) {
+            nextNanos += Math.min(REST * (nowNanos - current.begunNanos), REST_NANOS_MAX);
         }
         // Until the cluster's format is raised, this node may be downgraded, and 1.2 may write more entries.
         if (!isDue && !isRepaired && hadLongLists) {

@@ -2,8 +2,10 @@ package dev.lockstep.disk.folder.metadata;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -50,6 +52,17 @@ public final class AccessList {
         list.rules.put(GROUP, mode >> 3 & ALL);
         list.rules.put(OTHERS, mode & ALL);
         return list;
+    }
+
+    /// @param rules the permissions of each entry, such as `u:games`
+    public static AccessList of(Map<String, Integer> rules) {
+        AccessList list = new AccessList();
+        list.rules.putAll(rules);
+        return list;
+    }
+
+    public Map<String, Integer> rules() {
+        return Collections.unmodifiableMap(rules);
     }
 
     // --- text ---
@@ -189,8 +202,7 @@ public final class AccessList {
     /// changed bits then replace the corresponding permissions in the ACL. Changed group bits also become the
     /// mask, which limits the named users and groups.
     public AccessList under(int mode) {
-        AccessList list = new AccessList();
-        list.rules.putAll(rules);
+        AccessList list = of(rules);
         list.rules.put(OWNER, mode >> 6 & ALL);
         int changed = mode ^ modeAlone();
         if ((changed >> 3 & ALL) != 0) {
@@ -215,8 +227,7 @@ public final class AccessList {
     /// Returns this list for a copy whose group has no members. The members of the original's group then count as
     /// others, so others may not have a permission that the group lacks.
     public AccessList forEmptyGroup() {
-        AccessList list = new AccessList();
-        list.rules.putAll(rules);
+        AccessList list = of(rules);
         list.rules.put(OTHERS, permissions(OTHERS) & masked(permissions(GROUP)));
         return list;
     }
@@ -238,8 +249,7 @@ public final class AccessList {
     ///
     /// @param mode the mode that the creating program requests
     public AccessList inherited(int mode) {
-        AccessList list = new AccessList();
-        list.rules.putAll(rules);
+        AccessList list = of(rules);
         String group = rules.containsKey(MASK) ? MASK : GROUP;
         list.rules.put(OWNER, permissions(OWNER) & mode >> 6);
         list.rules.put(group, permissions(group) & mode >> 3);
@@ -274,8 +284,7 @@ public final class AccessList {
         if (isEmpty()) {
             return left.isEmpty() ? agreed : NONE;
         }
-        AccessList list = new AccessList();
-        list.rules.putAll(rules);
+        AccessList list = of(rules);
         agreed.rules.forEach((who, permissions) -> {
             if (!left.rules.containsKey(who)) {
                 list.rules.putIfAbsent(who, permissions);

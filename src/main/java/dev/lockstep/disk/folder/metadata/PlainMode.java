@@ -1,5 +1,8 @@
 package dev.lockstep.disk.folder.metadata;
 
+import static dev.lockstep.base.model.Attributes.ROOT;
+import static dev.lockstep.base.model.Attributes.STICKY;
+
 import dev.lockstep.base.model.Attributes;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -11,10 +14,10 @@ import java.nio.charset.StandardCharsets;
 /// @param mode the permission bits, 0 to 0777. The bits of the group apply only to `group`
 /// @param group the group's name, or an id such as `+1001`
 public record PlainMode(int mode, String group) {
-    private static final String ROOT = "root";
+
     private static final int OWNER = 0700;
     private static final int OTHERS = 07;
-    private static final int STICKY = 01000;
+
     private static final int WRITE_FOR_NON_OWNERS = 0022;
 
     /// @param mode the replicated permission bits, with the sticky bit
@@ -39,8 +42,7 @@ public record PlainMode(int mode, String group) {
 
     private static PlainMode reduced(int mode, String group) {
         // On the copy, the original's owner is just a member of the group, or one of the others.
-        int owner = (mode & OWNER) >> 6;
-        int bits = mode & (OWNER | owner << 3 | owner);
+        int bits = AccessList.of(mode).forOtherOwner().mode();
         return new PlainMode((mode & STICKY) == 0 ? bits : bits & ~WRITE_FOR_NON_OWNERS, group);
     }
 
@@ -58,8 +60,7 @@ public record PlainMode(int mode, String group) {
 
     /// With another group, each class of the copy has members and non-members of the original's group.
     private int forAnyGroup() {
-        int everybody = mode >> 3 & mode & OTHERS;
-        return (mode & OWNER) | everybody << 3 | everybody;
+        return AccessList.of(mode).forOtherGroup().mode();
     }
 
     /// Returns these permissions without those of the users who cannot enter a directory above the entry.
