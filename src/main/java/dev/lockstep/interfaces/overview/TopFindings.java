@@ -9,13 +9,28 @@ import java.util.List;
 /// Finds the members whose top directory is more open than that of another member. A witness and a member that
 /// runs version 1.2 report no top directory, and are left out.
 final class TopFindings {
+    private static final int FOR_OTHERS = 07;
+
     private TopFindings() {}
 
     private record MemberTop(MemberFacts member, TopPermissions permissions) {
         private boolean isMoreOpenThan(MemberTop other) {
             // Members learn of a switch to numeric owners one after the other.
             return permissions.isByNumber() == other.permissions.isByNumber()
-                    && permissions.isMoreOpenThan(other.permissions);
+                    && permissions.isMoreOpenThan(other.permissions)
+                    && !isMorePrivateThan(other);
+        }
+
+        /// A directory of `alice` with mode 700 lets her write, which one of root with mode 755 does not. Only the
+        /// second one is reported, because it gives more to everybody.
+        private boolean isMorePrivateThan(MemberTop other) {
+            return forOthers() != other.forOthers()
+                    && (forOthers() & ~other.forOthers()) == 0
+                    && other.permissions.isMoreOpenThan(permissions);
+        }
+
+        private int forOthers() {
+            return permissions.lists().access().mode() & FOR_OTHERS;
         }
     }
 
