@@ -2155,6 +2155,15 @@ components:
         folder: {type: string}
         diskBytes: {type: integer, description: 'The size of the disk, or -1 if unknown'}
         freeBytes: {type: integer, description: 'The free space on the disk, or -1 if unknown'}
+        disks:
+          type: object
+          properties:
+            folderDisk: {type: string, description: 'The mount point and the device of the folder'}
+            stateDisk: {type: string, description: 'The mount point and the device of the state directory'}
+            stateFreeBytes: {type: integer, description: 'The free space on the disk of the state directory, or -1 if unknown'}
+            reserveBytes: {type: integer, description: 'The space that the node holds on that disk, and can release'}
+            isReserveShort: {type: boolean, description: 'Whether the node has needed its reserve, and the disk still has little free space'}
+            isLogPaused: {type: boolean, description: 'Whether the node accepts no changes, because that disk is full'}
         historyBytes: {type: integer}
         history: {$ref: '#/components/schemas/NodeHistory'}
         holders: {$ref: '#/components/schemas/Holders'}

@@ -235,7 +235,10 @@ final class FileSystemsIT {
             area.write(node, "large-" + other, new SelfDescribing(node.id(), 2, LARGE_BYTES).bytes());
         }
         area.awaitSameAndKept(SOON);
-        assertThat(second.folder().resolve(".lockstep/history")).isNotEmptyDirectory();
+        Await.untilAsserted(
+                "old versions have left the folder",
+                SOON,
+                () -> assertThat(second.state().resolve("history")).isNotEmptyDirectory());
         assertThat(second.state().resolve("raft")).isNotEmptyDirectory();
         assertThat(second.state().resolve("staged")).doesNotExist();
     }
@@ -269,7 +272,7 @@ final class FileSystemsIT {
         assertThat(second.status().get("deletionsHalted").isNull()).isTrue();
     }
 
-    /// Deletes the test's files together with `.lockstep`, which holds the staged files and the history.
+    /// Deletes the test's files together with `.lockstep`, which holds the staged files.
     private void emptiedFolderGoesOn(Area area) throws Exception {
         // `rm` may fail, because the node may recreate a subdirectory while `.lockstep` is being removed.
         Shell.in(second.folder(), "rm -rf .lockstep || test -d .lockstep; rm -r " + area.name());

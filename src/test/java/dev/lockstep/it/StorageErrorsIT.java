@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Tests disks that are full, reject writes or fail. An error in the folder only delays the affected files, and
-/// the node retries them automatically. An error in the Raft log makes the node exit. The faulty disk belongs to
-/// node2 (the "victim").
+/// the node retries them automatically. An error in the Raft log makes the node exit, so it keeps a reserve for a
+/// full disk. The faulty disk belongs to node2 (the "victim").
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @SuppressWarnings("NullAway.Init") // each test passes the disk that it needs to found()
 final class StorageErrorsIT {
@@ -94,13 +94,39 @@ final class StorageErrorsIT {
     /// The folder and the Raft log are on the same disk, which becomes full.
     @Test
     void clusterSurvivesAFullDiskOnOneNode() throws Exception {
-        found(Disk.ext4(home, "small", 96));
-        Path filler = disk.root().resolve("filler");
-        Shell.run(disk.root(), List.of("dd", "if=/dev/zero", "of=" + filler, "bs=64k", "count=4000"), SOON);
+        found(Disk.madeBy(home, "small", 256, "mkfs.ext4 -q -F -m 0"));
+        fillDisk();
         goesOnWithoutTheVictim(40, 60_000);
+        smallEditReachesTheVictim("while it runs");
+        Await.until(
+                "the others name the disk",
+                SOON,
+                () -> other.httpApi().get("/v1/cluster").body().contains(disk.root() + " (/dev/loop"));
+
+        victim.kill9();
+        victim.writeTo(home);
+        fillDisk();
+        victim.start();
+        smallEditReachesTheVictim("after a start");
         oldFilesAreWhole();
-        Files.delete(filler);
-        comesBack();
+
+        Files.delete(disk.root().resolve("filler"));
+        area.awaitSameAndKept(SOON);
+        Await.until(
+                "the reserve is back",
+                SOON,
+                () -> !victim.status().at("/disks/isReserveShort").asBoolean(true));
+    }
+
+    /// Takes all free space at once. The command fails, but keeps the blocks that it has got.
+    private void fillDisk() throws Exception {
+        Shell.run(disk.root(), List.of("fallocate", "--length", "1G", "filler"), SOON);
+    }
+
+    private void smallEditReachesTheVictim(String text) throws Exception {
+        byte[] content = new SelfDescribing(text.replace(' ', '-'), 1, 3_000).bytes();
+        area.write(other, "small", content);
+        area.awaitContent(victim, "small", content);
     }
 
     /// The test writes file versions whose total size is three times the size of the disk.
@@ -171,7 +197,8 @@ final class StorageErrorsIT {
         goesOnWithoutTheVictim(40, 3_000);
         oldFilesAreWhole();
         Shell.in(disk.root(), "rm -rf filler");
-        comesBack();
+        area.awaitSameAndKept(SOON);
+        assertThat(victim.isAlive()).isTrue();
     }
 
     @Test

@@ -16,6 +16,7 @@ import dev.lockstep.cluster.members.JoinTerms;
 import dev.lockstep.cluster.members.RemovalRun;
 import dev.lockstep.cluster.members.VoterSlots;
 import dev.lockstep.disk.content.ContentStore;
+import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.ignore.IgnoreRules;
 import dev.lockstep.history.retention.HolderCount;
@@ -59,9 +60,11 @@ final class Operators {
     private int removals;
     private boolean isAnyDead;
     private boolean hasFilled;
+    private final boolean mountsFolders;
 
     Operators(Simulation simulation, Script script) {
         this.simulation = simulation;
+        this.mountsFolders = script.has(Happening.MountsFolders.class);
         this.heirs = script.lines().stream()
                 .flatMap(line -> line.happening() instanceof Happening.TransfersVote transfer
                         ? Stream.of(transfer.to())
@@ -87,6 +90,10 @@ final class Operators {
         return !heirs.isEmpty();
     }
 
+    boolean mountsFolders() {
+        return mountsFolders;
+    }
+
     Retention retention() {
         return retention;
     }
@@ -102,7 +109,8 @@ final class Operators {
     }
 
     /// Returns the script with commands added: `sync` at random times and after each start of a node, and
-    /// `sync --from-all` at random times. Occasionally a disk also fills up.
+    /// `sync --from-all` at random times. Occasionally a disk also fills up. In every third run, the folders are
+    /// mount points.
     static Script addedTo(Script script) {
         SplittableRandom random = new SplittableRandom(script.setting().seed() * 31 + 60);
         List<Script.Line> lines = new ArrayList<>(script.lines());
@@ -126,6 +134,9 @@ final class Operators {
             }
         }
         lines.add(new Script.Line(0, new Happening.Syncs(1)));
+        if (random.nextInt(3) == 0) {
+            lines.add(new Script.Line(0, new Happening.MountsFolders()));
+        }
         return script.with(lines);
     }
 
@@ -144,12 +155,34 @@ final class Operators {
             case Happening.TransfersVote transfer -> transfer(transfer, ASKED_MAX);
             case Happening.Joins(JoinTerms.Duty duty) -> simulation.add(duty).start();
             case Happening.Dies(int machine) -> die(simulation.machine(machine), ASKED_MAX);
-            case Happening.BoundsHistory _ -> {}
+            case Happening.BoundsHistory _, Happening.MountsFolders _ -> {}
+            case Happening.DeletesHistory(int machine, boolean isOuterToo) -> {
+                empty(simulation.machine(machine), ContentStore.HISTORY);
+                if (isOuterToo) {
+                    empty(simulation.machine(machine), SimulatedMachine.OUTER_HISTORY);
+                }
+            }
             case Happening.Erases(int machine, int choice) ->
                 simulation.erasures().orElseThrow().order(simulation.machine(machine), choice);
             case Happening.MarksMoment(int machine) ->
                 simulation.rewinds().orElseThrow().mark(simulation.machine(machine));
         }
+    }
+
+    private static void empty(SimulatedMachine machine, RelativePath directory) {
+        try {
+            for (Name name : names(machine, directory)) {
+                machine.disk().unlink(machine.state(), directory.child(name));
+            }
+        } catch (FolderException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    /// Lists a directory below the state directory. A missing directory has no entries.
+    private static List<Name> names(SimulatedMachine machine, RelativePath directory) {
+        SimulatedDisk.Inode found = machine.disk().findOrNull(machine.state(), directory);
+        return found == null ? List.of() : List.copyOf(found.children.keySet());
     }
 
     // --- sync ---
@@ -448,11 +481,10 @@ final class Operators {
         judgeVoterCount();
         for (SimulatedProcess server : servers) {
             requireNothingStaged(server.machine());
-            long versions = server.machine()
-                    .disk()
-                    .there(server.machine().state(), ContentStore.HISTORY)
-                    .children
-                    .size();
+            long versions = Stream.of(ContentStore.HISTORY, SimulatedMachine.OUTER_HISTORY)
+                    .flatMap(directory -> names(server.machine(), directory).stream())
+                    .filter(name -> !name.toString().equals("sentinel"))
+                    .count();
             long added = retention.isCountAsFolder()
                     ? server.catalog().read(Catalog.View::largestSize).entries()
                     : 0;

@@ -215,6 +215,15 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         /// Raft log.
         record DiskFills(int machine, long freeBytes) implements Order {}
 
+        /// All folders are mount points during the whole run. The directory `history` then stands for the one
+        /// inside the folder, and the nodes move old versions on to [SimulatedMachine#OUTER_HISTORY].
+        record MountsFolders() implements Order {}
+
+        /// A program such as `rsync --delete` removes the old versions inside a folder that is a mount point.
+        ///
+        /// @param isOuterToo whether those in the state directory are lost too, as if they had not fitted there
+        record DeletesHistory(int machine, boolean isOuterToo) implements Order {}
+
         /// An administrator runs `lockstep members remove`. The removed machine and its disk are then
         /// discarded.
         ///

@@ -116,6 +116,11 @@ final class SimulatedFileHandle implements FileHandle {
     }
 
     @Override
+    public void allocate(long bytes) {
+        throw new IllegalStateException("a simulated node has no reserve of disk space");
+    }
+
+    @Override
     public void truncate(long sizeBytes) {
         process.changes("truncate", path);
         process.node().ifPresent(node -> node.ledger().writes(node.machine(), dentry.inode, path));

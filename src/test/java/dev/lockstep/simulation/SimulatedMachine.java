@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedMachine implements InstantSource {
     static final RelativePath FOLDER = RelativePath.of("folder");
     static final RelativePath STATE = RelativePath.of("state");
+    /// A directory below [#STATE]; see [Script.Happening.MountsFolders].
+    static final RelativePath OUTER_HISTORY = RelativePath.of("outer");
+
     static final RelativePath OUTSIDE = RelativePath.of("outside");
     private static final long BOOT_TAKES_NANOS = Duration.ofSeconds(2).toNanos();
     private static final int INDEXES_OF_OLDER_BUILD_MAX = 5;

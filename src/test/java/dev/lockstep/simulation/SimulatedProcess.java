@@ -96,7 +96,8 @@ final class SimulatedProcess implements DiskProcess {
                 machine.catalogStore(), simulation.rewinds().isPresent() ? RewindOracle.LIMITS : HistoryLimits.DEFAULT);
         catalog = opened;
         FolderIndex index = new FolderIndex(new DyingIndexStore(this, machine.indexStore()));
-        ContentStore store = new ContentStore(state, ContentStore.STAGED, ContentStore.HISTORY, folder, index, machine);
+        ContentStore store = new ContentStore(
+                state, ContentStore.STAGED, ContentStore.HISTORY, outerHistory(state), folder, index, machine);
         contents = store;
         PreviousRun before = machine.beginRun();
         store.files().removeParts();
@@ -147,6 +148,17 @@ final class SimulatedProcess implements DiskProcess {
         if (simulation.operators().isPresent()) {
             upkeep.start();
         }
+    }
+
+    private Optional<Location> outerHistory(SimulatedFolderRoot state) throws IOException {
+        if (simulation.operators().filter(Operators::mountsFolders).isEmpty()) {
+            return Optional.empty();
+        }
+        if (state.stat(SimulatedMachine.OUTER_HISTORY) == null) {
+            state.mkdir(SimulatedMachine.OUTER_HISTORY, 0700);
+            state.fsyncDirectory(RelativePath.ROOT);
+        }
+        return Optional.of(new Location(state, SimulatedMachine.OUTER_HISTORY, false));
     }
 
     private FolderReplica replica(FolderStores stores, Consensus consensus) {

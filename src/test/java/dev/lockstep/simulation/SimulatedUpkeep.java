@@ -148,6 +148,7 @@ final class SimulatedUpkeep {
             periods.round();
             return keeper.work();
         });
+        process.contents().mover().ifPresent(mover -> repeat(Duration.ofMillis(1), mover::round));
         repeat(StagedSweep.ROUND, () -> {
             sweep.tryRound();
             return StagedSweep.ROUND;

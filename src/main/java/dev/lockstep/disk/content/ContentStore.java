@@ -27,6 +27,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ public final class ContentStore {
     public static final RelativePath HISTORY = RelativePath.ROOT.child(Name.of("history"));
 
     private final FolderRoot state;
+    private final Optional<OuterHistory> outer;
     private final StoredFiles files;
     private final FolderContents inFolder;
     private final InlineContents inline = new InlineContents();
@@ -66,18 +68,46 @@ public final class ContentStore {
             FolderRoot folder,
             FolderIndex index,
             InstantSource clock) {
+        this(state, staged, history, Optional.empty(), folder, index, clock);
+    }
+
+    /// @param outside the existing directory of the [OuterHistory], if `state` is the replicated folder
+    public ContentStore(
+            FolderRoot state,
+            RelativePath staged,
+            RelativePath history,
+            Optional<Location> outside,
+            FolderRoot folder,
+            FolderIndex index,
+            InstantSource clock) {
         this.state = state;
+        this.outer = outside.map(OuterHistory::new);
         this.reservations = new Reservations(state);
         this.refused = new RefusedContents(clock);
         this.inFolder = new FolderContents(folder, new Location(state, staged, false), index, inline);
         this.partialDownloads = new PartialDownloads(state, staged);
-        this.files = new StoredFiles(state, staged, history, partialDownloads);
-        this.prefixes = new Prefixes(state, history);
-        this.old = new OldContents(state, history, files, prefixes, clock);
+        this.files = new StoredFiles(state, staged, history, outer, partialDownloads);
+        this.prefixes = new Prefixes(files.historyDirectories());
+        this.old = new OldContents(state, history, outer, files, prefixes, clock);
         this.staged = new StagedContents(state, staged, files, inFolder, old, leases);
-        this.growing = new GrowingCopies(state, folder, index, prefixes, reservations, () -> files.partPath("growing"));
-        this.erasable = new ErasableContents(
-                this, new Location(state, staged, false), new Location(state, history, false), folder, prefixes);
+        this.growing = new GrowingCopies(
+                outer,
+                folder,
+                index,
+                prefixes,
+                reservations,
+                () -> new Location(state, files.partPath("growing"), false));
+        this.erasable = new ErasableContents(this, new Location(state, staged, false), folder, prefixes);
+    }
+
+    /// Returns the history in the state directory, if this store keeps its files inside the folder.
+    public Optional<OuterHistory> outer() {
+        return outer;
+    }
+
+    /// Creates the task that fills the [#outer] history, if there is one.
+    public Optional<HistoryMover> mover() {
+        return outer.map(one -> new HistoryMover(files.historyDirectories().getFirst(), one, files, old));
     }
 
     public ErasableContents erasable() {
@@ -270,7 +300,7 @@ public final class ContentStore {
 
     /// Returns whether other programs have used up most of the disk space that is reserved for the Raft log.
     public boolean isLogAtRisk() throws IOException {
-        return reservations.isSpareTaken();
+        return Reservations.isSpareTaken(room());
     }
 
     /// Returns whether this number of bytes fits on the disk without pruning old versions. The space reserved for
@@ -342,7 +372,7 @@ public final class ContentStore {
 
     /// Writes the content of a small file to the history, unless the history already has that content.
     public void keepHistory(Digest digest, Bytes content) throws IOException {
-        if (state.stat(files.historyPath(digest)) != null) {
+        if (files.findOld(digest) != null) {
             return;
         }
         RelativePath part = writePart(digest, content);
@@ -370,7 +400,7 @@ public final class ContentStore {
     ///
     /// @throws IOException if the file does not hold this content
     public void copyToHistory(Content.File content, FolderRoot root, RelativePath source) throws IOException {
-        if (state.stat(files.historyPath(content.digest())) != null) {
+        if (files.findOld(content.digest()) != null) {
             return;
         }
         try (OpenContent open = new OpenFile(root.openRead(source), content.sizeBytes(), null);
@@ -384,12 +414,13 @@ public final class ContentStore {
     /// version is removed, and [StoredFiles#takeLost] reports its digest.
     public boolean recheck(Digest digest) throws IOException {
         files.doubt(digest);
-        RelativePath path = old.path(digest);
+        if (files.findOld(digest) != null) {
+            return files.verifyOld(digest);
+        }
         // Several revisions can share one file, which may have grown in the meantime. The digest of the whole
         // file would then differ, although nothing is damaged.
-        return (path.equals(files.historyPath(digest)) && state.stat(path) == null)
-                ? prefixes.has(digest)
-                : files.verifyOrRemove(path, digest);
+        Location shared = prefixes.whole(digest);
+        return shared == null ? prefixes.has(digest) : files.verifyOrRemove(shared, digest);
     }
 
     public Receiver receiveHistory(Content.File content, Reservations.DataSize data) throws IOException {
@@ -411,7 +442,7 @@ public final class ContentStore {
         // contents move from the other locations into the history.
         return inFolder.has(digest)
                 || state.stat(files.stagedPath(digest)) != null
-                || state.stat(files.historyPath(digest)) != null
+                || files.findOld(digest) != null
                 || prefixes.has(digest);
     }
 
@@ -420,8 +451,8 @@ public final class ContentStore {
     /// @return null if this node does not have the content, or if the content is damaged
     public @Nullable OpenContent open(Digest digest, ContentCheck check) throws IOException {
         return switch (check) {
-            case NONE -> openFirst(digest, (path, _) -> state.stat(path) != null);
-            case STORED_FILES -> openFirst(digest, files::verifyOrRemove);
+            case NONE -> openFirst(digest, false);
+            case STORED_FILES -> openFirst(digest, true);
             case BY_CALLER -> openPossiblyGrown(digest);
             case ALL_BYTES -> openHashed(digest);
         };
@@ -438,21 +469,14 @@ public final class ContentStore {
         return inFolder.neighbours(this);
     }
 
-    @FunctionalInterface
-    private interface StoredFileCheck {
-        boolean isPassed(RelativePath path, Digest digest) throws IOException;
-    }
-
-    private @Nullable OpenContent openFirst(Digest digest, StoredFileCheck check) throws IOException {
+    private @Nullable OpenContent openFirst(Digest digest, boolean verifies) throws IOException {
         Bytes small = inline.get(digest);
         if (small != null) {
             return new OpenBytes(digest, small);
         }
-        for (RelativePath kept : List.of(files.stagedPath(digest), files.historyPath(digest))) {
-            if (check.isPassed(kept, digest)) {
-                FileHandle file = state.openRead(kept);
-                return new OpenFile(file, file.stamp().sizeBytes(), null);
-            }
+        FileHandle file = files.open(digest, verifies);
+        if (file != null) {
+            return new OpenFile(file, file.stamp().sizeBytes(), null);
         }
         OpenContent found = inFolder.open(digest);
         found = found == null ? prefixes.open(digest) : found;
@@ -472,7 +496,7 @@ public final class ContentStore {
     /// ask about old versions.
     public boolean has(Digest digest) throws IOException {
         if (inline.get(digest) != null
-                || files.verifyOrRemove(files.historyPath(digest), digest)
+                || files.verifyOld(digest)
                 || staged.has(digest)
                 || inFolder.has(digest)
                 || prefixes.has(digest)) {

@@ -14,7 +14,6 @@ import dev.lockstep.disk.sqlite.Capture;
 import dev.lockstep.disk.sqlite.DatabaseFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -91,13 +90,7 @@ public final class DatabaseImages {
     }
 
     private @Nullable FileHandle openStored(Content.File image) throws IOException {
-        StoredFiles files = store.files();
-        for (RelativePath path : List.of(files.stagedPath(image.digest()), files.historyPath(image.digest()))) {
-            if (files.verifyOrRemove(path, image.digest())) {
-                return state.openRead(path);
-            }
-        }
-        return null;
+        return store.files().open(image.digest(), true);
     }
 
     private long changedBytes(FileHandle image, Content previous) throws IOException {

@@ -19,14 +19,12 @@ public final class ErasableContents {
 
     private final ContentStore store;
     private final Location staged;
-    private final Location history;
     private final FolderRoot folder;
     private final Prefixes prefixes;
 
-    ErasableContents(ContentStore store, Location staged, Location history, FolderRoot folder, Prefixes prefixes) {
+    ErasableContents(ContentStore store, Location staged, FolderRoot folder, Prefixes prefixes) {
         this.store = store;
         this.staged = staged;
-        this.history = history;
         this.folder = folder;
         this.prefixes = prefixes;
     }
@@ -42,7 +40,11 @@ public final class ErasableContents {
         for (RelativePath directory : folder.disks().stagingDirectories()) {
             boolean _ = folder.stat(directory) == null || list(new Location(folder, directory, false), action);
         }
-        return list(staged, action) && list(history, action);
+        boolean isComplete = list(staged, action);
+        for (Location directory : store.files().historyDirectories()) {
+            isComplete = isComplete && list(directory, action);
+        }
+        return isComplete;
     }
 
     private static boolean list(Location directory, Consumer<Digest> action) throws IOException {
@@ -71,7 +73,7 @@ public final class ErasableContents {
         store.inline().erase(digest);
         store.partialDownloads().drop(digest);
         store.staged().drop(digest);
-        history.root().unlinkIfThere(store.files().historyPath(digest));
+        store.files().removeOld(digest);
         prefixes.unlink(digest);
     }
 

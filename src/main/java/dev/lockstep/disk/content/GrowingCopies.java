@@ -10,6 +10,7 @@ import dev.lockstep.disk.content.read.OpenFile;
 import dev.lockstep.disk.content.space.Reservations;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -48,12 +50,12 @@ public final class GrowingCopies {
     private static final ByteBuffer HOLE =
             ByteBuffer.allocate(OpenContent.COMPARE_BYTES).asReadOnlyBuffer();
 
-    private final FolderRoot state;
+    private final Optional<OuterHistory> outer;
     private final FolderRoot folder;
     private final FolderIndex index;
     private final Prefixes prefixes;
     private final Reservations reservations;
-    private final Supplier<RelativePath> partNames;
+    private final Supplier<Location> partNames;
     private final SequencedMap<EntryId, Growing> growing = new LinkedHashMap<>(16, 0.75f, true);
 
     /// The read lock is held while a copy grows, and the write lock is held while copies are truncated.
@@ -74,7 +76,7 @@ public final class GrowingCopies {
     ///
     /// @param stops maps a length to the hash state after that many bytes. Each append to the file in the folder
     ///     ends at one of these lengths. The map is not modified once other threads can see the copy
-    private record Copy(RelativePath file, NavigableMap<Long, MessageDigest> stops) {
+    private record Copy(Location file, NavigableMap<Long, MessageDigest> stops) {
         boolean has(Content.File content) {
             MessageDigest stop = stops.get(content.sizeBytes());
             return stop != null && Digest.finish(Digest.continuing(stop)).equals(content.digest());
@@ -88,13 +90,13 @@ public final class GrowingCopies {
     }
 
     GrowingCopies(
-            FolderRoot state,
+            Optional<OuterHistory> outer,
             FolderRoot folder,
             FolderIndex index,
             Prefixes prefixes,
             Reservations reservations,
-            Supplier<RelativePath> partNames) {
-        this.state = state;
+            Supplier<Location> partNames) {
+        this.outer = outer;
         this.folder = folder;
         this.index = index;
         this.prefixes = prefixes;
@@ -159,11 +161,16 @@ public final class GrowingCopies {
             throws IOException {
         Copy longer = new Copy(copy.file(), new TreeMap<>(copy.stops().tailMap(base.sizeBytes(), true)));
         long end = longer.stops().lastKey();
-        Stamp stamp = state.stat(copy.file());
+        Stamp stamp = copy.file().root().stat(copy.file().path());
         if (stamp == null || stamp.sizeBytes() != end || end > content.sizeBytes()) {
             return null;
         }
-        try (FileHandle file = state.openAppend(copy.file())) {
+        boolean isOuter =
+                outer.isPresent() && copy.file().directory().equals(outer.get().directory());
+        if (isOuter && !fitsOutside(content.sizeBytes() - end)) {
+            return null;
+        }
+        try (FileHandle file = copy.file().root().openAppend(copy.file().path())) {
             if (!seemsContinued(file, end, source)) {
                 return null;
             }
@@ -177,13 +184,16 @@ public final class GrowingCopies {
     /// new revision does not begin with the bytes of the file in the folder.
     private @Nullable Copy begin(RelativePath path, Content.File base, Content.File content, Source source)
             throws IOException {
-        RelativePath part = partNames.get();
+        Location inner = partNames.get();
         try (FileHandle original = folder.openRead(path)) {
             if (!seemsContinued(original, base.sizeBytes(), source)) {
                 return null;
             }
-            try (var _ = reservations.pruning().add(original.dataBytes());
-                    FileHandle file = state.createExclusive(part, 0600)) {
+            // A shared file is never moved, because it grows. It therefore begins in the outer history if it fits.
+            boolean isOuter = fitsOutside(original.dataBytes() + content.sizeBytes() - base.sizeBytes());
+            Location part = isOuter ? outer.orElseThrow().part(inner.path().name()) : inner;
+            try (var _ = reservations.pruning().add(isOuter ? 0 : original.dataBytes());
+                    FileHandle file = part.root().createExclusive(part.path(), 0600)) {
                 long _ = original.copyTo(file, base.sizeBytes());
                 MessageDigest digester = Digest.digester();
                 new OpenFile(file, base.sizeBytes(), null).read(0, base.sizeBytes(), digester::update);
@@ -194,9 +204,13 @@ public final class GrowingCopies {
                 append(file, copy, content, source);
                 return new Copy(prefixes.add(part, file.stamp(), List.of(base, content)), copy.stops());
             } finally {
-                state.unlinkIfThere(part);
+                part.root().unlinkIfThere(part.path());
             }
         }
+    }
+
+    private boolean fitsOutside(long bytes) throws IOException {
+        return outer.isPresent() && outer.get().tryToTake(bytes);
     }
 
     /// Quickly estimates whether `source` begins with the bytes of `file`. Only a sample at the start and a
@@ -270,7 +284,8 @@ public final class GrowingCopies {
         long end =
                 Objects.requireNonNull(copy.stops().floorKey(Math.min(to.sizeBytes(), from.sizeBytes() + STEP_BYTES)));
         ByteBuffer bytes = ByteBuffer.allocate((int) (end - from.sizeBytes()));
-        try (OpenContent open = new OpenFile(state.openRead(copy.file()), end, null)) {
+        try (OpenContent open =
+                new OpenFile(copy.file().root().openRead(copy.file().path()), end, null)) {
             open.read(bytes, from.sizeBytes());
         }
         MessageDigest digester =

@@ -8,7 +8,8 @@ import dev.lockstep.base.model.Digest;
 /// @param sinceNanos the time at which the content entered the history, in nanoseconds since 1970
 /// @param wasPlaced whether the content is known to have been in the folder at some time. If false, a pending
 ///     proposal may still need the content
-public record OldContent(Digest digest, long diskBytes, long sinceNanos, boolean wasPlaced) {
+/// @param isOuter whether the content is in the [OuterHistory]
+public record OldContent(Digest digest, long diskBytes, long sinceNanos, boolean wasPlaced, boolean isOuter) {
     private static final long BLOCK_BYTES = 4096;
 
     /// Returns the disk space that a file of this size occupies, rounded up to whole blocks.

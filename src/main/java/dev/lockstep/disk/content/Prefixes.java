@@ -9,16 +9,16 @@ import dev.lockstep.disk.content.read.OpenContent;
 import dev.lockstep.disk.content.read.OpenFile;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderRoot;
+import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,37 +32,39 @@ final class Prefixes {
     private static final String SUFFIX = ".prefix";
     private static final Pattern TARGET = Pattern.compile("(" + SHARED + "[0-9a-f-]+) ([0-9]{1,18})");
 
-    private final FolderRoot state;
-    private final RelativePath history;
-    /// The stat data that each shared history file had during the last [#forEach]. The key is the digest of the
-    /// longest revision in that file.
-    private final Map<Digest, Stamp> longest = new HashMap<>();
+    /// See [StoredFiles#historyDirectories]. A symlink is in the same directory as its shared file.
+    private final List<Location> directories;
+    /// The stat data that each shared history file had during the last [#forEach]. The key is the longest revision
+    /// in that file.
+    private final Map<Prefix, Stamp> longest = new LinkedHashMap<>();
 
-    private record Prefix(Digest digest, RelativePath file, long sizeBytes) {}
+    private record Prefix(Digest digest, Location file, long sizeBytes) {}
 
-    Prefixes(FolderRoot state, RelativePath history) {
-        this.state = state;
-        this.history = history;
+    Prefixes(List<Location> directories) {
+        this.directories = directories;
     }
 
     /// Creates a symlink for each given revision, recording that the revision is a prefix of `file`. The file
     /// must already be durable. The symlinks are durable when this method returns.
     ///
-    /// @param file the shared file; it is moved into the history if it is not there yet
-    /// @return the path of the shared file in the history
-    RelativePath add(RelativePath file, Stamp stamp, List<Content.File> contents) throws IOException {
-        RelativePath shared = file;
+    /// @param file the shared file, or a temporary file that becomes the shared file
+    /// @return the location of the shared file in the history
+    Location add(Location file, Stamp stamp, List<Content.File> contents) throws IOException {
+        Location directory = directories.contains(file.directory()) ? file.directory() : directories.getFirst();
+        FolderRoot root = directory.root();
+        Location shared = file;
         synchronized (this) {
-            if (!file.parent().equals(history)) {
-                shared = history.child(Name.of(SHARED + "%x-%x".formatted(stamp.inode(), stamp.ctimeNanos())));
-                state.rename(file, state, shared, RenameMode.REPLACE);
+            if (!file.path().name().toString().startsWith(SHARED)) {
+                shared = directory.child(Name.of(SHARED + "%x-%x".formatted(stamp.inode(), stamp.ctimeNanos())));
+                root.rename(file.path(), root, shared.path(), RenameMode.REPLACE);
             }
             for (Content.File content : contents) {
-                state.unlinkIfThere(link(content.digest()));
-                state.symlink(Bytes.utf8(shared.name() + " " + content.sizeBytes()), link(content.digest()));
+                RelativePath link = link(directory, content.digest());
+                root.unlinkIfThere(link);
+                root.symlink(Bytes.utf8(shared.path().name() + " " + content.sizeBytes()), link);
             }
         }
-        state.fsyncDirectory(history);
+        root.fsyncDirectory(directory.path());
         return shared;
     }
 
@@ -75,29 +77,41 @@ final class Prefixes {
     @Nullable
     OpenContent open(Digest digest) throws IOException {
         Prefix prefix = find(digest);
-        return prefix == null ? null : new OpenFile(state.openRead(prefix.file()), prefix.sizeBytes(), null);
+        return prefix == null
+                ? null
+                : new OpenFile(prefix.file().root().openRead(prefix.file().path()), prefix.sizeBytes(), null);
     }
 
-    /// Returns the path of the shared history file that stores this revision, if the revision fills the whole
-    /// file. Returns null otherwise.
+    /// Returns the shared history file that stores this revision, if the revision fills the whole file. Returns
+    /// null otherwise.
     @Nullable
-    RelativePath whole(Digest digest) throws IOException {
+    Location whole(Digest digest) throws IOException {
         Prefix prefix = find(digest);
-        Stamp stamp = prefix == null ? null : state.stat(prefix.file());
+        Stamp stamp = prefix == null ? null : stat(prefix.file());
         return prefix != null && stamp != null && stamp.sizeBytes() == prefix.sizeBytes() ? prefix.file() : null;
     }
 
     private @Nullable Prefix find(Digest digest) throws IOException {
-        Stamp link = state.stat(link(digest));
+        for (Location directory : directories) {
+            Prefix prefix = find(directory, digest);
+            if (prefix != null) {
+                return prefix;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Prefix find(Location directory, Digest digest) throws IOException {
+        Stamp link = directory.root().stat(link(directory, digest));
         Matcher target = TARGET.matcher(
                 link == null || link.kind() != Kind.SYMLINK
                         ? ""
-                        : state.readlink(link(digest)).toUtf8());
+                        : directory.root().readlink(link(directory, digest)).toUtf8());
         if (!target.matches()) {
             return null;
         }
-        Prefix prefix = new Prefix(digest, history.child(Name.of(target.group(1))), Long.parseLong(target.group(2)));
-        Stamp file = state.stat(prefix.file());
+        Prefix prefix = new Prefix(digest, directory.child(Name.of(target.group(1))), Long.parseLong(target.group(2)));
+        Stamp file = stat(prefix.file());
         return file != null && file.sizeBytes() >= prefix.sizeBytes() ? prefix : null;
     }
 
@@ -105,82 +119,101 @@ final class Prefixes {
     /// longest revision in that file. This method also removes dangling symlinks and unreferenced shared files.
     /// Memory use grows with the number of shared files, not with the number of revisions.
     synchronized void forEach(Consumer<OldContent> action) throws IOException {
-        Set<RelativePath> files = new HashSet<>();
-        Map<RelativePath, Prefix> longestOfFile = new HashMap<>();
-        state.forEachItem(history, item -> {
+        longest.clear();
+        for (Location directory : directories) {
+            forEach(directory, action);
+        }
+    }
+
+    private void forEach(Location directory, Consumer<OldContent> action) throws IOException {
+        List<Location> files = new ArrayList<>();
+        Map<Location, Prefix> longestOfFile = new HashMap<>();
+        directory.root().forEachItem(directory.path(), item -> {
             String name = item.name().toString();
             if (name.startsWith(SHARED)) {
-                files.add(history.child(item.name()));
+                files.add(directory.child(item.name()));
             } else if (name.endsWith(SUFFIX) && StoredFiles.isContentName(name.replace(SUFFIX, ""))) {
-                visit(Digest.parse(name.replace(SUFFIX, "")), longestOfFile, action);
+                visit(directory, Digest.parse(name.replace(SUFFIX, "")), longestOfFile, action);
             }
             return true;
         });
-        longest.clear();
-        for (RelativePath file : files) {
-            Stamp stamp = state.stat(file);
+        for (Location file : files) {
+            Stamp stamp = stat(file);
             Prefix last = longestOfFile.get(file);
             if (stamp == null || last == null) {
-                state.unlinkIfThere(file);
+                file.root().unlinkIfThere(file.path());
             } else {
-                longest.put(last.digest(), stamp);
-                action.accept(new OldContent(
-                        last.digest(), OldContent.diskBytes(stamp.sizeBytes()), stamp.ctimeNanos(), false));
+                longest.put(last, stamp);
+                action.accept(content(last, OldContent.diskBytes(stamp.sizeBytes()), stamp));
             }
         }
     }
 
     /// Compares this revision with the longest revision seen so far in the same shared history file. Passes the
     /// shorter revision to the action, and keeps the longer revision in `longestOfFile`.
-    private void visit(Digest digest, Map<RelativePath, Prefix> longestOfFile, Consumer<OldContent> action)
+    private void visit(
+            Location directory, Digest digest, Map<Location, Prefix> longestOfFile, Consumer<OldContent> action)
             throws IOException {
-        Prefix prefix = find(digest);
+        Prefix prefix = find(directory, digest);
         if (prefix == null) {
-            state.unlinkIfThere(link(digest));
+            directory.root().unlinkIfThere(link(directory, digest));
             return;
         }
         Prefix before = longestOfFile.get(prefix.file());
         Prefix shorter = before == null || before.sizeBytes() < prefix.sizeBytes()
                 ? longestOfFile.put(prefix.file(), prefix)
                 : prefix;
-        Stamp link = shorter == null ? null : state.stat(link(shorter.digest()));
+        Stamp link = shorter == null ? null : directory.root().stat(link(directory, shorter.digest()));
         if (shorter != null && link != null) {
-            action.accept(new OldContent(shorter.digest(), 0, link.ctimeNanos(), false));
+            action.accept(content(shorter, 0, link));
         }
+    }
+
+    private OldContent content(Prefix prefix, long diskBytes, Stamp dating) {
+        boolean isOuter = !prefix.file().directory().equals(directories.getFirst());
+        return new OldContent(prefix.digest(), diskBytes, dating.ctimeNanos(), false, isOuter);
     }
 
     /// Removes a revision from the history. If it is the longest revision in its shared file, the file is deleted
     /// too. The file is kept, however, if it has grown since the last [#forEach].
     synchronized void remove(Digest digest) throws IOException {
-        Prefix prefix = find(digest);
-        Stamp listed = longest.remove(digest);
-        if (prefix != null && listed != null && listed.equals(state.stat(prefix.file()))) {
-            state.unlinkIfThere(prefix.file());
+        for (Location directory : directories) {
+            Prefix prefix = find(directory, digest);
+            Stamp listed = prefix == null ? null : longest.remove(prefix);
+            if (prefix != null && listed != null && listed.equals(stat(prefix.file()))) {
+                directory.root().unlinkIfThere(prefix.file().path());
+            }
         }
-        state.unlinkIfThere(link(digest));
+        unlink(digest);
     }
 
     /// Removes only the symlink that records a revision. The data remains in the shared file until [#trim] is
     /// called.
     synchronized void unlink(Digest digest) throws IOException {
-        state.unlinkIfThere(link(digest));
+        for (Location directory : directories) {
+            directory.root().unlinkIfThere(link(directory, digest));
+        }
     }
 
     /// Truncates each shared file to the length of its longest remaining revision. Shared files without any
     /// revision are deleted. The caller must ensure that no shared file grows during this call.
     synchronized void trim() throws IOException {
         forEach(_ -> {});
-        for (Map.Entry<Digest, Stamp> one : new TreeMap<>(longest).entrySet()) {
-            Prefix prefix = find(one.getKey());
-            if (prefix != null && prefix.sizeBytes() < one.getValue().sizeBytes()) {
-                try (FileHandle file = state.openWrite(prefix.file())) {
-                    file.truncate(prefix.sizeBytes());
+        for (Map.Entry<Prefix, Stamp> one : longest.entrySet()) {
+            Location shared = one.getKey().file();
+            if (one.getKey().sizeBytes() < one.getValue().sizeBytes()) {
+                try (FileHandle file = shared.root().openWrite(shared.path())) {
+                    file.truncate(one.getKey().sizeBytes());
                 }
             }
         }
     }
 
-    private RelativePath link(Digest digest) {
-        return history.child(Name.of(digest + SUFFIX));
+    private static @Nullable Stamp stat(Location file) throws IOException {
+        return file.root().stat(file.path());
+    }
+
+    private static RelativePath link(Location directory, Digest digest) {
+        return directory.path().child(Name.of(digest + SUFFIX));
     }
 }

@@ -18,11 +18,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,13 +34,14 @@ import org.slf4j.LoggerFactory;
 /// files against their digests, and caches the results of the verification. Thread-safe.
 public final class StoredFiles {
     private static final int SET_ID = 06000;
-    private static final String PART = ".part-";
+    static final String PART = ".part-";
     private static final Pattern DIGEST = Pattern.compile("01[0-9a-f]{64}");
     private static final Logger log = LoggerFactory.getLogger(StoredFiles.class);
 
     private final FolderRoot state;
     private final RelativePath staged;
     private final RelativePath history;
+    private final Optional<OuterHistory> outer;
     private final PartialDownloads partialDownloads;
     private final AtomicLong parts = new AtomicLong();
     /// The stat data of the files that are known to match their digests.
@@ -48,7 +52,15 @@ public final class StoredFiles {
     /// The digests of the history files that were found to be damaged since the last call of [#takeLost].
     private final Set<Digest> lost = ConcurrentHashMap.newKeySet();
 
-    StoredFiles(FolderRoot state, RelativePath staged, RelativePath history, PartialDownloads partialDownloads) {
+    private final AtomicBoolean isDeleted = new AtomicBoolean();
+
+    StoredFiles(
+            FolderRoot state,
+            RelativePath staged,
+            RelativePath history,
+            Optional<OuterHistory> outer,
+            PartialDownloads partialDownloads) {
+        this.outer = outer;
         this.state = state;
         this.staged = staged;
         this.history = history;
@@ -70,16 +82,97 @@ public final class StoredFiles {
     /// Returns whether a staged or history file exists and matches its digest. Reads the file unless it was
     /// verified since its last change. Removes a damaged file, so that the content is fetched again.
     boolean verifyOrRemove(RelativePath path, Digest digest) throws IOException {
-        Stamp stamp = state.stat(path);
+        return verifyOrRemove(new Location(state, path, false), digest);
+    }
+
+    boolean verifyOrRemove(Location file, Digest digest) throws IOException {
+        Stamp stamp = file.root().stat(file.path());
         if (stamp == null || checked.contains(digest, stamp)) {
             return stamp != null;
         }
         return stamp.sizeBytes() <= Staging.PROMPT_BYTES_MAX
-                ? readOrRemove(path, digest, stamp)
+                ? readOrRemove(file, digest, stamp)
                 : alone(digest, () -> {
-                    Stamp now = state.stat(path);
-                    return now != null && (checked.contains(digest, now) || readOrRemove(path, digest, now));
+                    Stamp now = file.root().stat(file.path());
+                    return now != null && (checked.contains(digest, now) || readOrRemove(file, digest, now));
                 });
+    }
+
+    /// Returns the directories of the history. A content moves from the first to the second, if there is one, so a
+    /// search in this order cannot miss it.
+    List<Location> historyDirectories() {
+        Location inner = new Location(state, history, false);
+        return outer.map(one -> List.of(inner, one.directory())).orElseGet(() -> List.of(inner));
+    }
+
+    private List<Location> historyFiles(Digest digest) {
+        Name name = Name.of(digest.toString());
+        return historyDirectories().stream().map(one -> one.child(name)).toList();
+    }
+
+    /// Returns the history file with this digest without verifying it, or null if there is none.
+    @Nullable
+    Location findOld(Digest digest) throws IOException {
+        for (Location file : historyFiles(digest)) {
+            if (file.root().stat(file.path()) != null) {
+                return file;
+            }
+        }
+        return null;
+    }
+
+    /// Like [#verifyOrRemove], for the history file with this digest.
+    boolean verifyOld(Digest digest) throws IOException {
+        for (Location file : historyFiles(digest)) {
+            if (verifyOrRemove(file, digest)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Opens the staged or history file with this digest, or returns null if there is none.
+    @Nullable
+    FileHandle open(Digest digest, boolean verifies) throws IOException {
+        FileHandle file = open(new Location(state, stagedPath(digest), false), digest, verifies);
+        return file == null ? openOld(digest, verifies) : file;
+    }
+
+    @Nullable
+    FileHandle openOld(Digest digest, boolean verifies) throws IOException {
+        for (Location file : historyFiles(digest)) {
+            FileHandle open = open(file, digest, verifies);
+            if (open != null) {
+                return open;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable FileHandle open(Location file, Digest digest, boolean verifies) throws IOException {
+        boolean isThere = verifies ? verifyOrRemove(file, digest) : file.root().stat(file.path()) != null;
+        return isThere ? openIfThere(file) : null;
+    }
+
+    static @Nullable FileHandle openIfThere(Location file) throws FolderException {
+        try {
+            return file.root().openRead(file.path());
+        } catch (FolderException refused) {
+            refused.rethrowUnless(Errno.NOT_FOUND);
+            return null;
+        }
+    }
+
+    /// Removes the history file with this digest. The order is the one in which [HistoryMover] uses the names, so
+    /// that a concurrent move cannot bring the file back.
+    void removeOld(Digest digest) throws IOException {
+        state.unlinkIfThere(historyPath(digest));
+        if (outer.isPresent()) {
+            for (Location file :
+                    List.of(outer.get().part(digest), historyFiles(digest).getLast())) {
+                file.root().unlinkIfThere(file.path());
+            }
+        }
     }
 
     /// Verifies the digest of a file that was moved out of the folder. If the history has a hard link to the same
@@ -113,13 +206,21 @@ public final class StoredFiles {
         }
     }
 
-    private boolean readOrRemove(RelativePath path, Digest digest, Stamp stamp) throws IOException {
-        if (!isRight(path, digest)) {
+    private boolean readOrRemove(Location file, Digest digest, Stamp stamp) throws IOException {
+        boolean isRight;
+        try (FileHandle open = openIfThere(file)) {
+            if (open == null) {
+                return false;
+            }
+            isRight = isRight(open, digest);
+        }
+        if (!isRight) {
             log.atError()
-                    .addKeyValue("file", state.location().resolve(path.toString()))
+                    .addKeyValue(
+                            "file", file.root().location().resolve(file.path().toString()))
                     .log("removed a damaged copy of a file; the node will download the data from a peer when needed");
-            state.unlinkIfThere(path);
-            if (path.parent().equals(history)) {
+            file.root().unlinkIfThere(file.path());
+            if (historyDirectories().contains(file.directory())) {
                 lost.add(digest);
             }
             return false;
@@ -135,17 +236,20 @@ public final class StoredFiles {
     }
 
     public List<Digest> some(int limit) throws IOException {
-        return contents(List.of(staged, history), limit);
+        return contents(
+                Stream.concat(Stream.of(new Location(state, staged, false)), historyDirectories().stream())
+                        .toList(),
+                limit);
     }
 
     public List<Digest> someStaged(int limit) throws IOException {
-        return contents(List.of(staged), limit);
+        return contents(List.of(new Location(state, staged, false)), limit);
     }
 
-    private List<Digest> contents(List<RelativePath> directories, int limit) throws IOException {
+    private List<Digest> contents(List<Location> directories, int limit) throws IOException {
         List<Digest> found = new ArrayList<>();
-        for (RelativePath directory : directories) {
-            state.forEachItem(directory, item -> {
+        for (Location directory : directories) {
+            directory.root().forEachItem(directory.path(), item -> {
                 String name = item.name().toString();
                 if (found.size() < limit && isContentName(name)) {
                     found.add(Digest.parse(name));
@@ -165,6 +269,20 @@ public final class StoredFiles {
 
     public boolean hasLost() {
         return !lost.isEmpty();
+    }
+
+    /// Records that a program may have deleted any number of staged and history files.
+    void markDeleted() {
+        isDeleted.set(true);
+    }
+
+    /// Returns whether a program may have deleted staged or history files since the last [#clearDeleted].
+    public boolean isDeleted() {
+        return isDeleted.get();
+    }
+
+    public void clearDeleted() {
+        isDeleted.set(false);
     }
 
     // --- files that were moved out of the folder ---
@@ -270,6 +388,15 @@ public final class StoredFiles {
             }
             return true;
         });
+        if (outer.isPresent()) {
+            Location directory = outer.get().directory();
+            directory.root().forEachItem(directory.path(), item -> {
+                if (item.name().toString().contains(PART)) {
+                    directory.root().unlinkIfThere(directory.path().child(item.name()));
+                }
+                return true;
+            });
+        }
     }
 
     /// Removes staged and history files that do not match their digests, because a power loss can leave files
@@ -295,8 +422,12 @@ public final class StoredFiles {
 
     private boolean isRight(RelativePath path, Digest digest) throws IOException {
         try (FileHandle file = state.openRead(path)) {
-            return FileDigests.of(file, file.stamp().sizeBytes()).equals(digest);
+            return isRight(file, digest);
         }
+    }
+
+    private static boolean isRight(FileHandle file, Digest digest) throws IOException {
+        return FileDigests.of(file, file.stamp().sizeBytes()).equals(digest);
     }
 
     static boolean isContentName(String name) {

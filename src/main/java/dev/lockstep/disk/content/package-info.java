@@ -7,7 +7,8 @@
 ///
 /// A content can be in six locations, and in several of them at the same time. The directories `staged` and
 /// `history` are in the state directory, or in a hidden directory of the folder if files cannot be renamed
-/// between the state directory and the folder.
+/// between the state directory and the folder. In that case, `HistoryMover` moves the old versions on to the state
+/// directory, as far as they fit (`OuterHistory`).
 ///
 ///     small content from                     large content from a peer, ---interrupted--> partial
 ///     a commit or a peer                     an upload or a private copy <----resumed---- download

@@ -9,7 +9,7 @@ final class ClockTick {
     private static final int TRIALS = 16;
     private static final int WRITES_MAX = 20_000;
     /// The timestamp resolution to assume for file systems whose clock advances only every one or two seconds.
-    private static final long COARSEST_NANOS = 2_000_000_000L;
+    static final long COARSEST_NANOS = 2_000_000_000L;
 
     private ClockTick() {}
 

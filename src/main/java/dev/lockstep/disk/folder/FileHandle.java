@@ -47,6 +47,11 @@ public interface FileHandle extends EntryPermissions, AutoCloseable {
     /// Truncates the file, or extends it with zeros.
     void truncate(long sizeBytes) throws FolderException;
 
+    /// Allocates disk blocks for this number of bytes, without changing the size of the file.
+    ///
+    /// @throws FolderException [Errno#UNSUPPORTED] if the file system does not support fallocate(2)
+    void allocate(long bytes) throws FolderException;
+
     /// @param mtimeNanos nanoseconds since 1970; the file system may round it
     void setMtime(long mtimeNanos) throws FolderException;
 

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An open regular file on Linux.
 final class NativeFileHandle implements FileHandle {
+    private static final int KEEP_SIZE = 1;
     private static final long COPY_BYTES_MAX = 64L << 20;
 
     private static final String LEASING = "manage the kernel lease on";
@@ -259,6 +260,11 @@ final class NativeFileHandle implements FileHandle {
     @Override
     public void truncate(long sizeBytes) throws FolderException {
         act("truncate", SystemCall.FTRUNCATE, sizeBytes);
+    }
+
+    @Override
+    public void allocate(long bytes) throws FolderException {
+        NativeFolderRoot.require(descriptor.call(SystemCall.FALLOCATE, KEEP_SIZE, 0, bytes), "allocate", path);
     }
 
     @Override

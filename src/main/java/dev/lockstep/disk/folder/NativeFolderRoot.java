@@ -43,6 +43,10 @@ public final class NativeFolderRoot implements FolderRoot {
     private static final int PERMISSION_BITS = 0777;
     private static final long XFS = 0x58465342L;
     private static final long F2FS = 0xF2F52010L;
+    private static final long EXT4 = 0xEF53L;
+    /// The blocks that ext4 counts as free, but does not even give to root. See `reserved_clusters` in the
+    /// kernel's ext4 documentation.
+    private static final long EXT4_OWN_BLOCKS_MAX = 4096;
 
     private final Path location;
     private final ScratchPool scratches;
@@ -307,11 +311,17 @@ public final class NativeFolderRoot implements FolderRoot {
                     "read free space of",
                     RelativePath.ROOT);
             long blockBytes = statfs.get(ValueLayout.JAVA_LONG, 72);
+            long blocks = statfs.get(ValueLayout.JAVA_LONG, 16);
+            long available = statfs.get(ValueLayout.JAVA_LONG, 32);
+            long ofRoot = user == 0 && statfs.get(ValueLayout.JAVA_LONG, 0) == EXT4
+                    ? statfs.get(ValueLayout.JAVA_LONG, 24) - EXT4_OWN_BLOCKS_MAX
+                    : 0;
             return new FreeSpace(
-                    statfs.get(ValueLayout.JAVA_LONG, 16) * blockBytes,
-                    statfs.get(ValueLayout.JAVA_LONG, 32) * blockBytes,
+                    blocks * blockBytes,
+                    available * blockBytes,
                     statfs.get(ValueLayout.JAVA_LONG, 48),
-                    statfs.get(ValueLayout.JAVA_LONG, 40));
+                    statfs.get(ValueLayout.JAVA_LONG, 40),
+                    Math.max(available, ofRoot) * blockBytes);
         });
     }
 
@@ -504,8 +514,12 @@ public final class NativeFolderRoot implements FolderRoot {
         RelativePath probe = directory.child(Name.of("probe-clock-" + Long.toHexString(System.nanoTime())));
         try (NativeFileHandle file = createExclusive(probe, 0600)) {
             return ClockTick.measure(file);
+        } catch (FolderException refused) {
+            // A node has to start on a full disk. A tick that is too long only makes it read files again.
+            refused.rethrowUnless(Errno.NO_SPACE);
+            return ClockTick.COARSEST_NANOS;
         } finally {
-            unlink(probe);
+            unlinkIfThere(probe);
         }
     }
 

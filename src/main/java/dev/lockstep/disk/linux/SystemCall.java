@@ -6,6 +6,7 @@ public enum SystemCall {
     COPY_FILE_RANGE(326, 285),
     EVENTFD2(290, 19),
     FADVISE64(221, 223),
+    FALLOCATE(285, 47),
     FCHMOD(91, 52),
     FCHMODAT(268, 53),
     FCHMODAT2(452, 452),

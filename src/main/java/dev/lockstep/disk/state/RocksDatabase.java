@@ -24,6 +24,7 @@ public final class RocksDatabase {
     private static final long CACHE_BYTES = 8 << 20;
     private static final long WRITE_BUFFER_BYTES = 8 << 20;
     private static final int WRITE_BUFFERS_MAX = 2;
+    private static final long PREALLOCATING_FREE_BYTES_MIN = 64L << 20;
     private static final int BLOOM_BITS_PER_KEY = 10;
 
     private final Path directory;
@@ -61,6 +62,9 @@ public final class RocksDatabase {
                 // By default, RocksDB divides the limit on open files among 64 cache shards. The few tables of a
                 // shard then evict each other, and a read has to reload a table's index and Bloom filter.
                 .setTableCacheNumshardbits(0)
+                // Preallocation lets writes continue when another program fills the disk. On a disk that is nearly
+                // full already, it would take the space that the node needs to start.
+                .setAllowFAllocate(directory.toFile().getUsableSpace() >= PREALLOCATING_FREE_BYTES_MIN)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2);
         RocksDB opened = null;

@@ -7,7 +7,9 @@ import dev.lockstep.base.model.Retention;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.OldContent;
+import dev.lockstep.disk.content.OuterHistory;
 import dev.lockstep.disk.content.space.AvailableSpace;
+import dev.lockstep.disk.content.space.Reservations;
 import dev.lockstep.disk.index.DatabaseNotes;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.Workspace;
@@ -19,6 +21,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -27,6 +30,7 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 ///    retention limits. Contents younger than a minute are spared.
 /// 3. It removes more contents, including young ones, until enough disk space is free ([HistorySpace]). If no
 ///    other server keeps a file's last version ([LastCopies]), that version is pruned only to free space for the
-///    Raft log, and not for a new file.
+///    Raft log, and not for a new file. If the [OuterHistory] is on another disk, each disk is only relieved of
+///    its own contents.
 ///
 /// A file content that this node still has to write to its folder is never removed. The content of a pending
 /// proposal is not affected either, because such a content remains in the staging directory ([StagedSweep]).
@@ -73,6 +78,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
     private final InstantSource clock;
     private final LongFunction<Duration> age;
     private volatile Last last;
+    /// The free space on the disk of the [OuterHistory] after the last pruning run.
+    private volatile AvailableSpace outerRoom = new AvailableSpace(0, 0, 0);
 
     @FunctionalInterface
     interface OtherHolders {
@@ -102,6 +109,10 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
         Use without(OldContent one) {
             return new Use(count - 1, bytes - one.diskBytes());
+        }
+
+        Use without(Use other) {
+            return new Use(count - other.count, bytes - other.bytes);
         }
 
         boolean isWithin(Retention bounds) {
@@ -166,8 +177,12 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
     /// Returns whether the free space or the number of free inodes has halved since the last pruning run.
     boolean hasFreeSpaceHalved() throws IOException {
-        AvailableSpace now = store.room();
-        AvailableSpace before = last.room();
+        Optional<OuterHistory> outer = store.outer();
+        return hasHalved(last.room(), store.room())
+                || (outer.isPresent() && hasHalved(outerRoom, outer.get().room()));
+    }
+
+    private static boolean hasHalved(AvailableSpace before, AvailableSpace now) {
         return now.bytes() <= before.bytes() / 2 || now.files() <= before.files() / 2;
     }
 
@@ -220,6 +235,11 @@ final class Pruner implements AvailableSpace.Reclaimer {
         /// The number and size of the file contents that exceed the limits, but are too young to be pruned.
         private Use spared = new Use(0, 0);
 
+        /// The [OuterHistory], if it is not on the folder's disk.
+        private Optional<OuterHistory> otherDisk = Optional.empty();
+        /// The part of [#use] that is on that disk.
+        private Use onOtherDisk = new Use(0, 0);
+
         private boolean hasRemoved;
         /// The batch of candidates that is currently being visited.
         private List<Evictable> visited = List.of();
@@ -242,6 +262,8 @@ final class Pruner implements AvailableSpace.Reclaimer {
             // - `bounds`: the stricter of `allowed` and `fitting`. It restricts copying from other nodes.
             synchronized (Pruner.this) {
                 boolean keepsAll = holds.isSyncingFailing().getAsBoolean();
+                Optional<OuterHistory> outer = store.outer();
+                otherDisk = outer.isPresent() && !outer.get().sharesDiskWith(store.room()) ? outer : Optional.empty();
                 removeOlderThan(keepsAll ? EVERYTHING.age() : retention.age());
                 if (!keepsAll && !databases.all().isEmpty()) {
                     removeThinnedImages();
@@ -250,12 +272,19 @@ final class Pruner implements AvailableSpace.Reclaimer {
                 Retention allowed = space.allowed();
                 Retention kept = keepsAll ? EVERYTHING : allowed;
                 Retention fitting = space.fitting(spaceWithoutHistory(), wantedBytes);
-                long leastWorth =
-                        use.isWithin(kept) && use.isWithin(fitting) ? last.leastWorth() : shrink(kept, fitting);
+                long leastWorth = use.isWithin(kept) && onFolderDisk().isWithin(fitting)
+                        ? last.leastWorth()
+                        : shrink(kept, fitting);
+                if (otherDisk.isPresent()) {
+                    relieve(otherDisk.get());
+                }
+                if (outer.isPresent()) {
+                    outerRoom = outer.get().room();
+                }
                 Retention bounds = new Retention(
                         retention.age(),
-                        Math.min(allowed.bytesMax(), fitting.bytesMax()),
-                        Math.min(allowed.countMax(), fitting.countMax()));
+                        Math.min(allowed.bytesMax(), fitting.bytesMax() + onOtherDisk.bytes()),
+                        Math.min(allowed.countMax(), fitting.countMax() + onOtherDisk.count()));
                 last = new Last(use, bounds, store.room(), leastWorth);
                 pruned.save();
                 return hasRemoved;
@@ -271,9 +300,7 @@ final class Pruner implements AvailableSpace.Reclaimer {
                             && store.images().isImage(one.digest()),
                     one -> new Evictable(one, true, RetentionRank.NONE),
                     one -> {
-                        store.old().remove(one.content().digest());
-                        use = use.without(one.content());
-                        hasRemoved = true;
+                        delete(one.content());
                         return true;
                     });
         }
@@ -294,24 +321,50 @@ final class Pruner implements AvailableSpace.Reclaimer {
         /// @return the lowest rank among the remaining contents, or [Long#MAX_VALUE] if none remains
         private long shrink(Retention kept, Retention fitting) throws IOException {
             WorthTable worth = catalog.walk(view -> RetentionRank.ofAll(view, clock.millis(), scope));
-            long bytesMax = Math.min(kept.bytesMax(), fitting.bytesMax());
+            ToLongFunction<OldContent> bytesMax =
+                    one -> isOnOtherDisk(one) ? kept.bytesMax() : Math.min(kept.bytesMax(), fitting.bytesMax());
             Function<OldContent, Evictable> ranking =
-                    one -> new Evictable(one, one.diskBytes() <= bytesMax, worth.of(one.digest()));
+                    one -> new Evictable(one, one.diskBytes() <= bytesMax.applyAsLong(one), worth.of(one.digest()));
             if (!use.isWithin(kept)) {
                 inOrder(_ -> true, ranking, one -> thinOut(one, kept));
             }
             long[] leastWorth = {Long.MAX_VALUE};
             inOrder(this::isEvictable, ranking, one -> {
-                if (use.isWithin(fitting)) {
+                if (onFolderDisk().isWithin(fitting)) {
                     leastWorth[0] = one.worth();
                     return false;
                 }
-                if (!isLastCopy(one) || store.isLogAtRisk()) {
+                if (!isOnOtherDisk(one.content()) && (!isLastCopy(one) || store.isLogAtRisk())) {
                     remove(one, HistoryLimit.DISK);
                 }
                 return true;
             });
             return leastWorth[0];
+        }
+
+        /// Prunes the contents on the disk of the state directory while other programs need that space.
+        private void relieve(OuterHistory outer) throws IOException {
+            if (onOtherDisk.count() == 0 || !outer.isCrowded()) {
+                return;
+            }
+            WorthTable worth = catalog.walk(view -> RetentionRank.ofAll(view, clock.millis(), scope));
+            inOrder(
+                    one -> one.isOuter() && isEvictable(one),
+                    one -> new Evictable(one, true, worth.of(one.digest())),
+                    one -> {
+                        if (!isLastCopy(one) || Reservations.isSpareTaken(outer.room())) {
+                            remove(one, HistoryLimit.DISK);
+                        }
+                        return outer.isCrowded();
+                    });
+        }
+
+        private boolean isOnOtherDisk(OldContent one) {
+            return one.isOuter() && otherDisk.isPresent();
+        }
+
+        private Use onFolderDisk() {
+            return use.without(onOtherDisk);
         }
 
         /// Returns whether the candidate is the newest old version of a file, and no other server is
@@ -367,7 +420,9 @@ final class Pruner implements AvailableSpace.Reclaimer {
                 throws IOException {
             FirstInOrder<Evictable> first = new FirstInOrder<>(Comparator.<Evictable>naturalOrder(), PART_CONTENTS);
             use = new Use(0, 0);
+            onOtherDisk = new Use(0, 0);
             store.old().forEach(one -> {
+                onOtherDisk = isOnOtherDisk(one) ? onOtherDisk.with(one.diskBytes()) : onOtherDisk;
                 use = use.with(one.diskBytes());
                 Evictable candidate = isChosen.test(one) ? ranking.apply(one) : null;
                 if (candidate != null && (after == null || candidate.compareTo(after) > 0)) {
@@ -393,9 +448,14 @@ final class Pruner implements AvailableSpace.Reclaimer {
         }
 
         private void remove(Evictable one, HistoryLimit limit) throws IOException {
-            store.old().remove(one.content().digest());
+            delete(one.content());
             pruned.add(one.content(), limit == HistoryLimit.AGE || RetentionRank.isLastOfQuietFile(one.worth()), limit);
-            use = use.without(one.content());
+        }
+
+        private void delete(OldContent one) throws IOException {
+            store.old().remove(one.digest());
+            use = use.without(one);
+            onOtherDisk = isOnOtherDisk(one) ? onOtherDisk.without(one) : onOtherDisk;
             hasRemoved = true;
         }
 
@@ -422,8 +482,9 @@ final class Pruner implements AvailableSpace.Reclaimer {
 
         private AvailableSpace spaceWithoutHistory() throws IOException {
             AvailableSpace room = store.room();
-            long files = Math.min(room.files(), Long.MAX_VALUE - use.count()) + use.count();
-            return new AvailableSpace(room.bytes() + use.bytes(), files, room.diskBytes());
+            Use here = onFolderDisk();
+            long files = Math.min(room.files(), Long.MAX_VALUE - here.count()) + here.count();
+            return new AvailableSpace(room.bytes() + here.bytes(), files, room.diskBytes());
         }
     }
 

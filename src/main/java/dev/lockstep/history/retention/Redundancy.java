@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 ///    immediately.
 ///
 /// The contents of current files are not copied here, because each server fetches them for its folder anyway.
-/// [UnplacedContents] only counts their copies. A membership change restarts the count.
+/// [UnplacedContents] only counts their copies. The count restarts after a membership change, and when a program
+/// has deleted this node's stored files.
 public final class Redundancy {
     private static final int BATCH_RECORDS = 256;
     private static final int ASKED_FOR_MAX = 2 * BATCH_RECORDS;
@@ -101,10 +102,11 @@ public final class Redundancy {
     }
 
     /// Returns the most recent count of under-replicated file contents. If the set of servers has changed since
-    /// that count, the result is marked as incomplete. Any thread may call this.
+    /// that count, or stored files were deleted, the result is marked as incomplete. Any thread may call this.
     public HolderCount count() {
+        boolean isDeleted = parts.store().files().isDeleted();
         Published last = published;
-        return last.keepers().equals(keepers()) ? last.count() : HolderCount.UNKNOWN;
+        return !isDeleted && last.keepers().equals(keepers()) ? last.count() : HolderCount.UNKNOWN;
     }
 
     /// Makes this node treat a voter as already removed, so that the voter's file contents are copied to the
@@ -123,11 +125,13 @@ public final class Redundancy {
         return new Keepers(parts.servers().get(), going);
     }
 
-    /// Returns whether [#round] has to run even without a new commit, because the set of servers has changed or a
-    /// voter is being removed. Any thread may call this.
+    /// Returns whether [#round] has to run even without a new commit, because the set of servers has changed, a
+    /// voter is being removed, or stored files were deleted. Any thread may call this.
     boolean isOutdated() {
         Published last = published;
-        return !last.keepers().equals(keepers()) || last.keepers().leaving().isPresent();
+        return parts.store().files().isDeleted()
+                || !last.keepers().equals(keepers())
+                || last.keepers().leaving().isPresent();
     }
 
     /// Returns whether this node has no file contents left to look up on other nodes or to copy from them.
@@ -142,6 +146,11 @@ public final class Redundancy {
     /// @return whether more work is waiting
     boolean round() throws IOException, InterruptedException {
         Keepers keepers = keepers();
+        if (parts.store().files().isDeleted()) {
+            published = new Published(keepers, HolderCount.UNKNOWN);
+            parts.store().files().clearDeleted();
+            restartCounting();
+        }
         long erasure = parts.catalog().read(Catalog.View::erasureProgress).dueIndex();
         if (pass == null || !pass.keepers.equals(keepers)) {
             pass = new Pass(keepers, pass == null);
@@ -190,7 +199,7 @@ public final class Redundancy {
         private final UnplacedContents current;
 
         /// @param isAlone whether only this server restarts its search for under-replicated file contents.
-        ///     This happens when the server has just started or has regained free space
+        ///     This happens when the server has just started, has regained free space, or has lost files
         Pass(Keepers keepers, boolean isAlone) {
             this.keepers = keepers;
             this.isAlone = isAlone;

@@ -47,6 +47,11 @@ public final class FolderRegistry {
         return new FolderRegistry(List::of, System::nanoTime);
     }
 
+    /// Returns the number of folders that are configured on this machine.
+    public int count() {
+        return Math.max(1, configured.get().size());
+    }
+
     public void put(NodeStatus status) {
         posted.put(status.folder(), new Posted(status, nanos.getAsLong()));
     }

@@ -73,6 +73,7 @@ final class Routes {
             olderFolder hasQuorum inSync folder diskBytes freeBytes historyBytes pid receiving{sizeBytes receivedBytes from bytesPerSecond}
             peers{node address matchIndex lag silentMillis} selfCheck{isOn finishedMillis filesLeft repaired}
             history{completeSince deletedSince prunedEarlyBy erasing} mirrors{served limit behind lagMillis}
+            disks{folderDisk stateDisk stateFreeBytes reserveBytes isReserveShort isLogPaused}
             databases{lagMillis} builds{node version commit} noLeases catchingUp{files filesTotal bytes bytesTotal secondsLeft}""";
     private static final String CLUSTER = """
             node version commit now folder entries bytes conflicts tooFewHolders isRedundant committed

@@ -54,7 +54,8 @@ record Agreement(
             onApplied.run();
         };
         CatalogDriver driver = new CatalogDriver(catalog, run.lastRun().syncedIndex(), passed, run.life()::fail);
-        RatisConsensus consensus = run.life().add(RatisConsensus.start(ratisConfig(run, endpoint), port, driver));
+        RatisConsensus consensus =
+                run.life().add(RatisConsensus.start(ratisConfig(run, endpoint), port, driver, storage.disk()));
         if (consensus.isOlder()) {
             run.lastRun().markRestored();
         }

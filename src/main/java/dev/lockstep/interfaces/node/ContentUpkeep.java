@@ -15,6 +15,7 @@ import dev.lockstep.history.retention.WitnessStore;
 import dev.lockstep.replication.transfer.ContentSearch;
 import dev.lockstep.replication.transfer.Transfer;
 import java.time.InstantSource;
+import java.util.Optional;
 
 /// The background tasks that maintain stored file contents. These tasks copy file versions to enough servers,
 /// prune the history and the copies of reverted files according to the configured limits, and carry out
@@ -70,6 +71,7 @@ record ContentUpkeep(Redundancy.Sources sources, HistoryKeeper history, HolderSu
             contents.setReclaimer(history.spaceReclaimer());
             StagedSweep sweep = new StagedSweep(sources, new StagedSweep.Log(consensus::readIndex, consensus::propose));
             life.every("staged", StagedSweep.ROUND, sweep::tryRound);
+            contents.mover().ifPresent(mover -> life.paced("history-mover", () -> Optional.of(mover.round())));
             life.paced("undone", undone::round);
             HistoryPeriods periods = new HistoryPeriods(
                     storage.catalog(),

@@ -52,6 +52,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A running node. It starts its subsystems in dependency order, and stops them when it is closed. Thread-safe.
@@ -88,22 +89,30 @@ public final class Node implements AutoCloseable {
     /// @throws StartRefused if the node cannot start; the message gives the cause and the remedy in one line
     public static Node start(NodeConfig config, Consumer<String> tell, Consumer<Throwable> failed)
             throws StartRefused, IOException, InterruptedException {
+        return start(config, () -> 1, tell, failed);
+    }
+
+    /// Like [#start(NodeConfig, Consumer, Consumer)], for one of several folders.
+    ///
+    /// @param folders supplies the number of folders on this machine
+    public static Node start(NodeConfig config, IntSupplier folders, Consumer<String> tell, Consumer<Throwable> failed)
+            throws StartRefused, IOException, InterruptedException {
         Lifecycle life = new Lifecycle(tell, failed);
         try {
-            return new Node(ThisRun.begin(config, life));
+            return new Node(ThisRun.begin(config, life), folders);
         } catch (StartRefused | IOException | InterruptedException | RuntimeException | Error failure) {
             life.close();
             throw failure;
         }
     }
 
-    private Node(ThisRun run) throws StartRefused, IOException, InterruptedException {
+    private Node(ThisRun run, IntSupplier folders) throws StartRefused, IOException, InterruptedException {
         Lifecycle life = run.life();
         CopyRemoval copyRemoval = new CopyRemoval();
         this.run = run;
         this.config = run.config();
         this.endpoint = Endpoint.open(run);
-        this.storage = Storage.open(run, endpoint.identity());
+        this.storage = Storage.open(run, endpoint.identity(), folders);
         this.agreement = Agreement.start(run, endpoint, storage, copyRemoval::passed);
         this.consensus = agreement.consensus();
         this.replication = Replication.open(run, endpoint, storage, agreement);
@@ -421,6 +430,7 @@ public final class Node implements AutoCloseable {
                 config.folder().toString(),
                 diskBytes(FileStore::getTotalSpace),
                 diskBytes(FileStore::getUsableSpace),
+                storage.disk().status(),
                 upkeep.history().bytes(),
                 HistoryStatus.of(upkeep.history().reach(), editing.eraser().unfinished()),
                 isWitness()

@@ -17,13 +17,17 @@ import dev.lockstep.replication.replica.core.FolderStores;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /// Everything that a node stores on disk, except for its Raft log.
-record Storage(FolderStores stores, NativeFolderRoot folder, StagingDirectory staging, MarkerKeeper keeper) {
+record Storage(
+        FolderStores stores, NativeFolderRoot folder, StagingDirectory staging, MarkerKeeper keeper, StateDisk disk) {
 
     /// Opens the folder, the catalog, the folder index and the stored file contents, and removes the files that
     /// the previous run left incomplete.
-    static Storage open(ThisRun run, Identity identity) throws StartRefused, IOException {
+    ///
+    /// @param folders supplies the number of folders on this machine
+    static Storage open(ThisRun run, Identity identity, IntSupplier folders) throws StartRefused, IOException {
         NodeConfig config = run.config();
         StateDirectory directory = run.directory();
         LastRun lastRun = run.lastRun();
@@ -44,7 +48,13 @@ record Storage(FolderStores stores, NativeFolderRoot folder, StagingDirectory st
         FolderIndex index = life.add(new FolderIndex(life.add(stores.index(folder))));
         directory.requireCounted(index.entries() > 0 || lastRun.syncedIndex() > 0);
         ContentStore contents = new ContentStore(
-                staging.root(), staging.staged(), staging.historic(), folder, index, InstantSource.system());
+                staging.root(),
+                staging.staged(),
+                staging.historic(),
+                staging.outerHistory(home),
+                folder,
+                index,
+                InstantSource.system());
         contents.files().removeParts();
         if (lastRun.powerLoss().isPresent()) {
             contents.files().removeTorn(lastRun.durableNanos());
@@ -55,7 +65,8 @@ record Storage(FolderStores stores, NativeFolderRoot folder, StagingDirectory st
                 new FolderStores(catalog, index, folder, staged, contents, undone, durability),
                 folder,
                 staging,
-                keeper);
+                keeper,
+                StateDisk.begin(run, folders));
     }
 
     Catalog catalog() {

@@ -33,6 +33,7 @@ record ThisRun(
         if (config.hasKeys()) {
             Identity.require(config.home());
         }
+        StateDisk.prepareStart(config.state());
         DurableFiles files = new DurableFiles();
         StateDirectory directory = life.add(StateDirectory.open(config.home(), machine, files));
         PortHolder ports = new PortHolder(machine);

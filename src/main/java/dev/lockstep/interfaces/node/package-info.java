@@ -3,7 +3,7 @@
 ///
 /// May use `catalog`, `catalog.records`, `catalog.rocksdb`, `catalog.store`, `consensus`, `consensus.ratis`,
 /// `consensus.transport`, `content`, `content.space`, `edit`, `erase`, `folder`, `folder.metadata`, `ignore`,
-/// `index`, `index.rocksdb`, `link`, `lock`, `members`, `members.setup`, `members.survey`, `node.checks`,
+/// `index`, `index.rocksdb`, `link`, `linux`, `lock`, `members`, `members.setup`, `members.survey`, `node.checks`,
 /// `node.config`, `node.status`, `owners`, `propose`, `query`, `replica`, `replica.core`, `replica.recovery`,
 /// `retention`, `rewind`, `state`, `stream`, `transfer`, `verify`, `watch` and `wire`.
 @NullMarked

@@ -45,6 +45,8 @@ record MemberFacts(
             "role",
             "leader",
             "folder",
+            "folder_disk",
+            "state_disk",
             "failing_hooks",
             "other_clusters",
             "pod");

@@ -53,18 +53,33 @@ final class MemberFindings {
     }
 
     private void space() {
-        if (member.isFull()) {
+        if (member.isFull() && report.getIsLogPaused()) {
+            String text = "The disk " + report.getStateDisk() + " has no space or no inodes left for the log, so "
+                    + node + " neither sends nor receives changes.";
+            add(FindingCode.DISK_FULL, "The disk of " + node + " is full.", text)
+                    .label("disk full", "replication paused")
+                    .advise("Free some disk space on " + node + "." + RESUMES);
+        } else if (member.isFull()) {
             String entries = MemberCondition.entries(report.getToPlace());
-            String text = entries + " cannot be written to that disk. The other nodes have these entries, and " + node
-                    + " still takes part in the cluster.";
+            String text = entries + " cannot be written to " + folderDisk()
+                    + ". The other nodes have these entries, and " + node + " still takes part in the cluster.";
             add(FindingCode.DISK_FULL, "The disk of " + node + " is full.", text)
                     .label("disk full", entries + " pending")
                     .advise("Free some disk space on " + node + "." + RESUMES);
+        } else if (report.getIsReserveShort()) {
+            String free = Words.bytes(report.getStateFreeBytes());
+            String text = "The disk " + report.getStateDisk() + " ran out of space or inodes. " + node
+                    + " keeps running on its reserve, and " + free + " are free.";
+            add(FindingCode.DISK_NEARLY_FULL, "The disk of " + node + " is nearly full.", text)
+                    .label("disk nearly full", free + " free")
+                    .advise("Free some disk space on " + node + ", or give it a larger disk.");
         } else if (NodeStatus.isNearlyFull(report.getDiskBytes(), report.getFreeBytes())) {
             String free = Words.bytes(report.getFreeBytes());
             String text = facts.isWitness(member)
-                    ? " are free. While a server is offline, the witness stores new large files, so these files must fit on its disk."
-                    : " are free, and old versions have already been pruned. The disk will soon be too full for new files.";
+                    ? " are free on " + folderDisk()
+                            + ". While a server is offline, the witness stores new large files, so these files must fit on its disk."
+                    : " are free on " + folderDisk()
+                            + ", and old versions have already been pruned. The disk will soon be too full for new files.";
             add(FindingCode.DISK_NEARLY_FULL, "The disk of " + node + " is nearly full.", free + text)
                     .label("disk nearly full", free + " free")
                     .advise("Free some disk space on " + node + ", or give it a larger disk.");
@@ -81,6 +96,10 @@ final class MemberFindings {
                 FindingCode.REVERTED_COPIES_LARGE,
                 "The copies of reverted files use a lot of disk space on " + node + ".",
                 "Delete the copies that you do not need, or set undone-age (see docs/readers.md).");
+    }
+
+    private String folderDisk() {
+        return report.getFolderDisk().isEmpty() ? "that disk" : "the disk " + report.getFolderDisk();
     }
 
     private void mounts() {

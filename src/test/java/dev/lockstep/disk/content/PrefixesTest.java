@@ -6,6 +6,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.NativeFolderRoot;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,8 +39,9 @@ final class PrefixesTest {
         try (NativeFolderRoot state = NativeFolderRoot.open(home.resolve("state"))) {
             RelativePath copy = RelativePath.of("copy");
             shared = home.resolve("state/"
-                    + new Prefixes(state, ContentStore.HISTORY)
-                            .add(copy, Objects.requireNonNull(state.stat(copy)), REVISIONS));
+                    + new Prefixes(List.of(new Location(state, ContentStore.HISTORY, false)))
+                            .add(new Location(state, copy, false), Objects.requireNonNull(state.stat(copy)), REVISIONS)
+                            .path());
         }
     }
 

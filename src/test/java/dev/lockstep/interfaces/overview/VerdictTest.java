@@ -377,6 +377,19 @@ final class VerdictTest {
     }
 
     @Test
+    void fullDiskOfTheStateDirectoryIsNamed() {
+        member(
+                "studio",
+                Speed.NONE,
+                report -> report.setStateDisk("/var (/dev/sdb1)")
+                        .setIsDiskFull(true)
+                        .setIsLogPaused(true));
+
+        assertThat(verdict().text()).startsWith("The disk /var (/dev/sdb1) has no space");
+        assertThat(last()).isEqualTo(new MemberCondition(Severity.LATER, "disk full", "replication paused"));
+    }
+
+    @Test
     void nearlyFullDiskIsReported() {
         well("web1", "web2");
         member("studio", Speed.NONE, report -> report.setDiskBytes(500_000_000).setFreeBytes(20_000_000));

@@ -48,6 +48,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     private final SnapshotWriter snapshots;
     private final SnapshotSchedule pace;
     private final Compaction compaction;
+    private final FullDiskGuard disk;
     private volatile @Nullable ReplayedSegments replayed;
     private final MembersFile members;
     private final SnapshotLoading loading = new SnapshotLoading();
@@ -93,12 +94,22 @@ final class CatalogStateMachine extends BaseStateMachine {
         }
     }
 
-    CatalogStateMachine(ReplicatedState state, MembersFile members, SnapshotSchedule pace, Compaction compaction) {
+    CatalogStateMachine(
+            ReplicatedState state,
+            MembersFile members,
+            SnapshotSchedule pace,
+            Compaction compaction,
+            FullDiskGuard disk) {
+        this.disk = disk;
         this.pace = pace;
         this.compaction = compaction;
         this.state = state;
         this.members = members;
         this.snapshots = new SnapshotWriter(state, storage);
+    }
+
+    FullDiskGuard disk() {
+        return disk;
     }
 
     boolean isReadable(Bytes command) {
@@ -333,7 +344,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     }
 
     private void begin(TermIndex applied) {
-        if (snapshots.begin(applied)) {
+        if (disk.admits(state.estimatedSnapshotBytes()) && snapshots.begin(applied)) {
             pace.begun(applied.getIndex());
             compaction.begun(applied.getIndex());
         }

@@ -18,8 +18,10 @@ import org.apache.ratis.server.leader.LogAppender;
 public final class GrpcWithOwnSenders implements RpcType {
     private static final String CONFIRMED = "lockstep.confirmed.entries";
     private static final String SENDERS = "lockstep.entry.senders";
+    private static final String DISK = "lockstep.full.disk.guard";
 
-    static void hand(ConfirmedEntries confirmed, EntrySenders senders, Parameters parameters) {
+    static void hand(ConfirmedEntries confirmed, EntrySenders senders, FullDiskGuard disk, Parameters parameters) {
+        parameters.put(DISK, disk, FullDiskGuard.class);
         parameters.put(CONFIRMED, confirmed, ConfirmedEntries.class);
         parameters.put(SENDERS, senders, EntrySenders.class);
     }
@@ -33,6 +35,7 @@ public final class GrpcWithOwnSenders implements RpcType {
     public RpcFactory newFactory(Parameters parameters) {
         ConfirmedEntries confirmed = parameters.getNonNull(CONFIRMED, ConfirmedEntries.class);
         EntrySenders senders = parameters.getNonNull(SENDERS, EntrySenders.class);
+        FullDiskGuard disk = parameters.getNonNull(DISK, FullDiskGuard.class);
         return new GrpcFactory(parameters) {
             // Ratis sometimes creates two senders for one follower, and only the first may be an IdleSender. For
             // each follower, this map remembers the leadership in which the first sender was created.
@@ -40,7 +43,7 @@ public final class GrpcWithOwnSenders implements RpcType {
 
             @Override
             public GrpcServices newRaftServerRpc(RaftServer server) {
-                return super.newRaftServerRpc(new StoredEntries(server, confirmed, senders));
+                return super.newRaftServerRpc(new StoredEntries(server, confirmed, senders, disk));
             }
 
             @Override

@@ -14,6 +14,7 @@ import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.consensus.Consensus;
 import dev.lockstep.cluster.consensus.ConsensusStatus;
+import dev.lockstep.cluster.consensus.LogSpace;
 import dev.lockstep.cluster.consensus.MemberChange;
 import dev.lockstep.cluster.consensus.MemberCodec;
 import dev.lockstep.cluster.consensus.MemberList;
@@ -49,6 +50,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -155,6 +157,7 @@ public final class RatisConsensus implements Consensus {
             confirmed.remember(division);
             backoff.adjust(timeouts.extraForVotes());
             timeouts.keepLeading();
+            handOverIfFull();
         };
         this.eachSecond = Periodic.every("consensus-upkeep", Duration.ofSeconds(1), upkeep, defect -> {
             // The failure is ignored if the Ratis server has stopped, because its log cannot be read then. The
@@ -170,7 +173,8 @@ public final class RatisConsensus implements Consensus {
     ///
     /// @throws IOException if the directory is damaged, belongs to a different state directory, or is missing
     ///     although this is not the node's first start
-    public static RatisConsensus start(RatisConfig config, PeerPort port, ReplicatedState state) throws IOException {
+    public static RatisConsensus start(RatisConfig config, PeerPort port, ReplicatedState state, LogSpace space)
+            throws IOException {
         RatisInternals.requireSupportedVersion();
         RaftGroupId groupId = RaftGroupId.valueOf(config.group());
         boolean isFormatted =
@@ -206,7 +210,8 @@ public final class RatisConsensus implements Consensus {
         EntrySenders senders = new EntrySenders(port.lines());
         LostEntries lost = new LostEntries(System::nanoTime);
         ConfirmedEntries confirmed = new ConfirmedEntries(config.self(), port, senders, LogEnds.read(home), lost);
-        GrpcWithOwnSenders.hand(confirmed, senders, parameters);
+        FullDiskGuard disk = new FullDiskGuard(space);
+        GrpcWithOwnSenders.hand(confirmed, senders, disk, parameters);
         ConfirmedEntries.End end = new ConfirmedEntries.End(
                 vote.term(), Math.max(kept.lastIndex(), state.appliedIndex()), state.appliedIndex());
         boolean isOlder = confirmed.isLogOlder(kept.known(), () -> end).join();
@@ -214,7 +219,8 @@ public final class RatisConsensus implements Consensus {
                 state,
                 kept,
                 new SnapshotSchedule(config.snapshotTriggerEntries(), RatisConfig.SNAPSHOT_BYTES_MIN),
-                new Compaction(RatisConfig.SNAPSHOT_BYTES_MIN, senders::neededIndex));
+                new Compaction(RatisConfig.SNAPSHOT_BYTES_MIN, senders::neededIndex),
+                disk);
         RaftProperties properties = RatisSettings.of(config, port.address());
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftMembers.peerId(config.self()))
@@ -259,6 +265,11 @@ public final class RatisConsensus implements Consensus {
             if (Causes.root(failed) instanceof BindException) {
                 throw new IOException(
                         "cannot listen on " + listen + ": another program has just taken the port", failed);
+            }
+            if (machine.disk().isFull()) {
+                throw new IOException(
+                        "cannot start the log in " + config.directory() + ": the disk is full; free some space",
+                        failed);
             }
             throw new LostStore(damaged + " (" + Causes.root(failed).getMessage() + ")", failed);
         }
@@ -369,6 +380,11 @@ public final class RatisConsensus implements Consensus {
     }
 
     private CompletableFuture<Long> write(Message message) {
+        try {
+            machine.disk().requireRoomForEntries(message.size());
+        } catch (IOException full) {
+            return CompletableFuture.failedFuture(full);
+        }
         return submit(message, RaftClientRequest.writeRequestType()).thenApply(RaftClientReply::getLogIndex);
     }
 
@@ -475,6 +491,22 @@ public final class RatisConsensus implements Consensus {
         unheard.removeIf(peer -> peer.getId().equals(server.getId())
                 || (info.isLeader() && changes.silentMillis(peer.getId()).orElse(0) < UNHEARD_MILLIS));
         return unheard;
+    }
+
+    /// Offers the leadership to another voter while this leader's disk is full. The voter is chosen at random,
+    /// because it may be down, or may refuse because its disk is full too.
+    private void handOverIfFull() {
+        if (!division.getInfo().isLeader() || !machine.disk().isFull()) {
+            return;
+        }
+        List<RaftPeerId> others = peers().stream()
+                .map(RaftPeer::getId)
+                .filter(peer -> !peer.equals(server.getId())
+                        && changes.silentMillis(peer).orElse(Long.MAX_VALUE) < UNHEARD_MILLIS)
+                .toList();
+        if (!others.isEmpty()) {
+            var _ = changes.transfer(others.get(ThreadLocalRandom.current().nextInt(others.size())));
+        }
     }
 
     @Override

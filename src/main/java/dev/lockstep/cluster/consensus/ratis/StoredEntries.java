@@ -23,6 +23,8 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -59,18 +61,21 @@ final class StoredEntries extends ForwardingRaftServer {
 
     private final ConfirmedEntries confirmed;
     private final EntrySenders senders;
+    private final FullDiskGuard disk;
     private final SnapshotReceiver snapshots = new SnapshotReceiver();
     private volatile boolean isTruncating;
 
-    StoredEntries(RaftServer server, ConfirmedEntries confirmed, EntrySenders senders) {
+    StoredEntries(RaftServer server, ConfirmedEntries confirmed, EntrySenders senders, FullDiskGuard disk) {
         super(server);
         this.confirmed = confirmed;
         this.senders = senders;
+        this.disk = disk;
     }
 
     @Override
     public synchronized InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto part) throws IOException {
         enterTerm(part.getServerRequest(), part.getLeaderTerm());
+        disk.requireRoom(part);
         InstallSnapshotReplyProto reply = snapshots.receive(part, division(part.getServerRequest()));
         if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
             heard(part.getServerRequest());
@@ -83,6 +88,7 @@ final class StoredEntries extends ForwardingRaftServer {
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         RaftServer.Division division = division(request.getServerRequest());
         confirmed.requireWhole(request, division);
+        disk.prepareVote();
         RequestVoteReplyProto reply = LearnersTimer.voting(division, () -> server.requestVote(request));
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         RequestVoteReplyProto.Builder answer = reply.toBuilder();
@@ -92,6 +98,14 @@ final class StoredEntries extends ForwardingRaftServer {
         }
         // Ratis also tells a candidate to shut down if that node has only missed its demotion to a reader.
         return (RaftMembers.isIn(candidate, division.getRaftConf()) ? answer.clearShouldShutdown() : answer).build();
+    }
+
+    /// Refuses to take over the leadership on a full disk, because the cluster could then commit nothing.
+    @Override
+    public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
+            throws IOException {
+        disk.requireRoomForEntries(0);
+        return server.startLeaderElection(request);
     }
 
     /// Ratis refuses a candidate whose promotion this node has missed, although the election may need this vote.
@@ -150,10 +164,15 @@ final class StoredEntries extends ForwardingRaftServer {
     }
 
     private CompletableFuture<AppendEntriesReplyProto> answered(AppendEntriesRequestProto request) throws IOException {
+        if (request.getLeaderTerm()
+                > division(request.getServerRequest()).getInfo().getCurrentTerm()) {
+            disk.prepareVote();
+        }
         if (request.getEntriesCount() == 0) {
             return server.appendEntriesAsync(isTruncating ? withoutCommit(request) : request);
         }
         enterTerm(request.getServerRequest(), request.getLeaderTerm());
+        disk.requireRoomForEntries(request.getSerializedSize());
         return appendInTurn(request).thenCompose(reply -> {
             dropFromMemory(request);
             if (reply.getResult() != AppendResult.SUCCESS || (isStored(request, reply) && !isFarAhead(request))) {

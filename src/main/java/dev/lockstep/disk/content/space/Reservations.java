@@ -50,8 +50,7 @@ public final class Reservations {
 
     public AvailableSpace room() throws IOException {
         FreeSpace free = state.freeSpace();
-        long inodes = free.totalInodes() == 0 ? Long.MAX_VALUE : free.freeInodes();
-        return new AvailableSpace(free.availableBytes(), inodes, free.totalBytes());
+        return new AvailableSpace(free.availableBytes(), free.usableInodes(), free.totalBytes());
     }
 
     public boolean hasRoom(long bytes) throws IOException {
@@ -60,8 +59,8 @@ public final class Reservations {
         return (space.bytes() >= wanted && space.files() > 0) || maker.reclaimSpace(wanted);
     }
 
-    public boolean isSpareTaken() throws IOException {
-        AvailableSpace space = room();
+    /// Returns whether other programs have used up most of the spare space of a disk.
+    public static boolean isSpareTaken(AvailableSpace space) {
         return space.bytes() < spareBytes(space) / 2 || space.files() < SPARE_FILES / 2;
     }
 

@@ -149,7 +149,7 @@ public final class NodeRun {
         Runtime.getRuntime().addShutdownHook(hook);
         ExitReason.remove(config.state());
         try (Periodic _ = HeapSizing.start(failed);
-                Node node = Node.start(config, LogFormat::tell, failed);
+                Node node = Node.start(config, board::count, LogFormat::tell, failed);
                 ApiServer api = ApiServer.start(config.http(), https, node, isFirst, board)) {
             node.announceApi(api.address());
 

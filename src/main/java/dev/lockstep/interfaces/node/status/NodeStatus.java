@@ -100,6 +100,7 @@ public record NodeStatus(
         String folder,
         long diskBytes,
         long freeBytes,
+        DiskStatus disks,
         long historyBytes,
         HistoryStatus history,
         HolderStatus holders,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.lockstep.base.model.Member;
+import dev.lockstep.cluster.consensus.LogSpace;
 import dev.lockstep.cluster.consensus.ratis.storage.LogEnds;
 import dev.lockstep.cluster.consensus.ratis.storage.LostEntries;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
@@ -84,7 +85,8 @@ final class AppendedEntriesIT {
                 follower.getRaftServer(),
                 new ConfirmedEntries(
                         first, cluster.port(first), senders, LogEnds.read(home), new LostEntries(System::nanoTime)),
-                senders);
+                senders,
+                new FullDiskGuard(LogSpace.UNLIMITED));
     }
 
     private void awaitRelease() {

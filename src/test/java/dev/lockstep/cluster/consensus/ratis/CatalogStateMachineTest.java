@@ -2,6 +2,7 @@ package dev.lockstep.cluster.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.cluster.consensus.LogSpace;
 import dev.lockstep.cluster.consensus.TapeState;
 import dev.lockstep.cluster.consensus.ratis.snapshot.Compaction;
 import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotSchedule;
@@ -54,7 +55,11 @@ final class CatalogStateMachineTest {
                 .build();
         storage.initialize();
         machine = new CatalogStateMachine(
-                state, new MembersFile(directory), pace, new Compaction(BYTES_MIN, () -> Long.MAX_VALUE));
+                state,
+                new MembersFile(directory),
+                pace,
+                new Compaction(BYTES_MIN, () -> Long.MAX_VALUE),
+                new FullDiskGuard(LogSpace.UNLIMITED));
         machine.initialize(named(), RaftGroupId.randomId(), storage);
     }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -78,6 +79,20 @@ final class LeadershipTransferIT {
                 .isCompleted();
 
         assertThat(transfers).hasValueGreaterThan(1);
+    }
+
+    @Test
+    void leaderWithAFullDiskHandsOverStoresNothingAndCatchesUpLater() {
+        cluster.fullDisks().add(leader);
+        long before = cluster.log(leader).status().commitIndex();
+
+        cluster.proposeUntilCommitted(next, Bytes.utf8("second"));
+
+        assertThat(cluster.leader()).isNotEqualTo(leader);
+        RaftLog stored = ((RatisConsensus) cluster.log(leader)).division.getRaftLog();
+        assertThat(stored.getNextIndex()).isEqualTo(before + 1);
+        cluster.fullDisks().clear();
+        cluster.proposeToAll("third");
     }
 
     @Test

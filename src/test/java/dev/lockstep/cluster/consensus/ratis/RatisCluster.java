@@ -9,6 +9,7 @@ import dev.lockstep.cluster.consensus.AddressBook;
 import dev.lockstep.cluster.consensus.Consensus;
 import dev.lockstep.cluster.consensus.ConsensusStatus.RaftRole;
 import dev.lockstep.cluster.consensus.LogCluster;
+import dev.lockstep.cluster.consensus.LogSpace;
 import dev.lockstep.cluster.consensus.NodeKey;
 import dev.lockstep.cluster.consensus.TapeState;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
@@ -24,9 +25,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,6 +58,7 @@ public final class RatisCluster extends LogCluster {
     private List<Member> told;
     private final Map<StoreId, NodeKey> keys = new HashMap<>();
     private final Map<StoreId, PeerPort> ports = new HashMap<>();
+    private final Set<Member> full = ConcurrentHashMap.newKeySet();
 
     public RatisCluster(Path home, long snapshotTriggerEntries) throws IOException {
         this.home = home;
@@ -144,7 +148,20 @@ public final class RatisCluster extends LogCluster {
         port.trust(
                 store -> founders.stream().anyMatch(founder -> founder.store().equals(store)));
         ports.put(member.store(), port);
-        return RatisConsensus.start(config, port, state);
+        return RatisConsensus.start(config, port, state, new LogSpace() {
+            @Override
+            public boolean admits(long bytes) {
+                return !full.contains(member);
+            }
+
+            @Override
+            public void prepareVote() {}
+        });
+    }
+
+    /// Returns the nodes whose disks are full. A test may change the set at any time.
+    Set<Member> fullDisks() {
+        return full;
     }
 
     /// Repeats a proposal until it succeeds. A failed attempt may be in the log, too.

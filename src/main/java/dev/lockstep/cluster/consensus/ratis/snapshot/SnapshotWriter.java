@@ -1,6 +1,7 @@
 package dev.lockstep.cluster.consensus.ratis.snapshot;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.cluster.consensus.ReplicatedState;
 import dev.lockstep.disk.state.DurableFiles;
@@ -79,8 +80,8 @@ public final class SnapshotWriter {
 
     private void write(ReplicatedState.Pin pin, TermIndex applied, Path target) {
         SingleFileSnapshotInfo written = null;
+        Path unfinished = target.resolveSibling(target.getFileName() + UNFINISHED);
         try (pin) {
-            Path unfinished = target.resolveSibling(target.getFileName() + UNFINISHED);
             Files.deleteIfExists(unfinished);
             pin.writeTo(unfinished);
             DurableFiles files = new DurableFiles();
@@ -98,6 +99,8 @@ public final class SnapshotWriter {
             log.atWarn()
                     .addKeyValue("cause", failure.toString())
                     .log("the snapshot could not be written, so the Raft log is not compacted");
+            // The part that was written may be what has filled the disk.
+            boolean _ = Io.orElse(() -> Files.deleteIfExists(unfinished), false);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } finally {

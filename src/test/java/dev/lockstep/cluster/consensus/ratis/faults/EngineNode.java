@@ -6,6 +6,7 @@ import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.cluster.consensus.AddressBook;
 import dev.lockstep.cluster.consensus.ConsensusStatus.RaftRole;
+import dev.lockstep.cluster.consensus.LogSpace;
 import dev.lockstep.cluster.consensus.ratis.RatisConfig;
 import dev.lockstep.cluster.consensus.ratis.RatisConsensus;
 import dev.lockstep.cluster.consensus.transport.PeerPort;
@@ -97,7 +98,7 @@ final class EngineNode {
         HashedState state =
                 new HashedState(id(), appliedIndex, around.oracle(), around.tally(), this::checkMembers, this::failed);
         PeerPort port = new PeerPort(member, listen, null, new AddressBook(), new NetworkLinks(System::nanoTime));
-        RatisConsensus log = RatisConsensus.start(config, port, state);
+        RatisConsensus log = RatisConsensus.start(config, port, state, LogSpace.UNLIMITED);
         running = new Running(log, state, port, new Relay(member, listen, around));
     }
 
