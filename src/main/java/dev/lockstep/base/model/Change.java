@@ -61,7 +61,10 @@ public sealed interface Change {
         GENERATED,
         /// The content is the image of a SQLite database, which includes its journal and write-ahead log. With
         /// this mark, [#UNFINISHED] only means that the database is in use.
-        DATABASE
+        DATABASE,
+        /// The edit has not changed the file's mode, owner, group or access control list, so it does not revert a
+        /// concurrent change of these.
+        SAME_PERMISSIONS
     }
 
     /// Reports that a revision marked [Mark#UNFINISHED] is complete: the writing program has closed the file

@@ -196,14 +196,27 @@ final class Rules {
     /// recorded in the history. Moves and attribute changes do not advance the revision of an entry, so they
     /// never make an edit conflict.
     private Outcome edit(Entry entry, Change.Put put) {
+        Attributes attributes = attributesAfter(entry, put);
         if (entry.content().equals(put.content())) {
-            return merge(entry, put.attributes());
+            return merge(entry, attributes);
         }
         if (!entry.revision().equals(put.base())) {
             return lose(put, entry);
         }
-        tree.put(entry.holding(put.content(), NameRules.fitting(put.content(), put.attributes()), now, now));
+        tree.put(entry.holding(put.content(), NameRules.fitting(put.content(), attributes), now, now));
         return new Outcome.Accepted(entry.id(), now);
+    }
+
+    /// Returns the attributes of an entry after an edit. If another node has changed the permissions meanwhile,
+    /// and the edit has not, they stay. The exception is content that was written to a private file, which must not
+    /// become readable for everybody.
+    private static Attributes attributesAfter(Entry entry, Change.Put put) {
+        Attributes now = entry.attributes();
+        Attributes edited = put.attributes();
+        boolean keeps = put.marks().contains(Change.Mark.SAME_PERMISSIONS)
+                && entry.content() instanceof Content.File
+                && (now.isPrivate() || !edited.isPrivate());
+        return keeps ? now.modifiedAt(edited.mtimeNanos()).with(edited.extended()) : edited;
     }
 
     /// Creates an entry, and any missing parent directories. Another node may have taken the name first.

@@ -224,7 +224,8 @@ public final class LocalUsers {
                 ? AccessList.of(agreed.mode())
                 : named.under(agreed.mode()).translated(owners.principals()::id);
         int group = groups.id(AccessLists.groupIn(agreed.group()));
-        return checks(rights).allMatch(one -> list.allows(one, user, groupsOf(user), users.id(agreed.owner()), group));
+        AccessList here = group == Accounts.UNKNOWN ? list.forEmptyGroup() : list;
+        return checks(rights).allMatch(one -> here.allows(one, user, groupsOf(user), users.id(agreed.owner()), group));
     }
 
     private Set<Integer> groupsOf(int user) {

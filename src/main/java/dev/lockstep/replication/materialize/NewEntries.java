@@ -14,6 +14,7 @@ import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.Renames;
+import dev.lockstep.disk.folder.metadata.AccessList;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.DiskName;
@@ -183,7 +184,9 @@ public final class NewEntries {
     }
 
     private StepResult makeAndRecord(Entry entry, DiskName to, Location at) throws IOException {
-        int permissions = entry.attributes().mode() & Attributes.MODE_MASK;
+        // Until the directory has its group, the group that it starts with gets no more than others.
+        int permissions =
+                AccessList.of(entry.attributes().mode()).forOtherGroup().mode();
         try {
             at.root().mkdir(at.path(), permissions);
         } catch (FolderException refused) {

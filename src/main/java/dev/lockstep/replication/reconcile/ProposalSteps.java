@@ -1,5 +1,6 @@
 package dev.lockstep.replication.reconcile;
 
+import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
@@ -89,8 +90,15 @@ final class ProposalSteps {
         Revision base = isOvertaken && !isContinued ? Revision.NONE : record.revision();
         IndexRecord agreed = item.record(record.id(), base, false)
                 .openBy(item.isOpen() ? new Writer(true, isOvertaken && isContinued) : Writer.NONE);
-        Step.ProposedChange put = new Step.ProposedChange(
-                put(Optional.of(record.id()), base, item, item.hasGrownFrom(record)), List.of(agreed));
+        Set<Change.Mark> marks = EnumSet.noneOf(Change.Mark.class);
+        if (item.hasGrownFrom(record)) {
+            marks.add(Change.Mark.GROWN);
+        }
+        if (item.content() instanceof Content.File && item.attributes().isAllowedAs(record.attributes())) {
+            marks.add(Change.Mark.SAME_PERMISSIONS);
+        }
+        Step.ProposedChange put =
+                new Step.ProposedChange(put(Optional.of(record.id()), base, item, marks), List.of(agreed));
         change(record, put);
     }
 
@@ -109,7 +117,7 @@ final class ProposalSteps {
                 Set.of(Change.Mark.DATABASE));
         if (displaced != null) {
             change = new Change.Conditional(
-                    List.of(), List.of(put(Optional.of(displaced.id()), displaced.revision(), item, false), change));
+                    List.of(), List.of(put(Optional.of(displaced.id()), displaced.revision(), item, Set.of()), change));
         }
         change(record, new Step.ProposedChange(change, List.of(item.record(record.id(), Revision.NONE, false))));
     }
@@ -491,15 +499,14 @@ final class ProposalSteps {
 
     private Step.ProposedChange creation(Item item) {
         return new Step.ProposedChange(
-                put(Optional.empty(), Revision.NONE, item, false),
+                put(Optional.empty(), Revision.NONE, item, Set.of()),
                 List.of(item.record(EntryId.ROOT, Revision.NONE, false)));
     }
 
-    private Change put(Optional<EntryId> entry, Revision base, Item item, boolean isGrown) {
+    /// @param compared the marks that result from a comparison with the base
+    private Change put(Optional<EntryId> entry, Revision base, Item item, Set<Change.Mark> compared) {
         Set<Change.Mark> marks = EnumSet.noneOf(Change.Mark.class);
-        if (isGrown) {
-            marks.add(Change.Mark.GROWN);
-        }
+        marks.addAll(compared);
         if (item.isOpen()) {
             marks.add(Change.Mark.UNFINISHED);
         }

@@ -271,6 +271,33 @@ final class OwnersTest {
         assertNothingIsProposed();
     }
 
+    @Test
+    void concurrentEditDoesNotRevertAChownOrChmod() throws Exception {
+        assertThat(afterEditDuring(0644, new Attributes(0600, 1, "root", "root")))
+                .isEqualTo("600 root:root");
+    }
+
+    @Test
+    void editOfAPrivateFileIsNotPublishedByAConcurrentChmod() throws Exception {
+        assertThat(afterEditDuring(0600, new Attributes(0644, 1, WEB, WEB))).isEqualTo("600 " + WEB + ":" + WEB);
+    }
+
+    /// Edits a file of the web server while another node changes its attributes, and returns its mode and owner.
+    private String afterEditDuring(int mode, Attributes changed) throws Exception {
+        assumeMayChown();
+        solo.start();
+        peerMakes("f", SoloFolder.file("one"), new Attributes(mode, 1, WEB, WEB), "one");
+        solo.awaitSettled();
+        solo.stop();
+        Entry entry = solo.entry("f");
+        solo.peerCommits(Change.SetAttributes.between(entry.id(), entry.attributes(), changed));
+        Files.writeString(solo.folder.resolve("f"), "edited");
+        solo.start();
+        assertThat(solo.entry("f").content()).isEqualTo(SoloFolder.file("edited"));
+        assertNothingIsProposed();
+        return allowed("f") + owner("f");
+    }
+
     // --- access control lists ---
 
     @Test

@@ -83,6 +83,9 @@ public final class CommandCodec {
     /// The first log format that only members use which record root as an owner, and the bits of directories.
     public static final int ALL_OWNERS = 8;
 
+    /// The first log format that supports [Change.Mark#SAME_PERMISSIONS].
+    private static final int SAME_PERMISSIONS = 8;
+
     /// The first log format that supports [Command.SwapLock].
     private static final int LOCKS = 6;
 
@@ -403,12 +406,14 @@ public final class CommandCodec {
                         ? Set.of()
                         : Stream.of(Change.Mark.values())
                                 .filter(mark -> (bits & bit(mark)) != 0
-                                        && (mark != Change.Mark.DATABASE || format >= DATABASES))
+                                        && (mark != Change.Mark.DATABASE || format >= DATABASES)
+                                        && (mark != Change.Mark.SAME_PERMISSIONS || format >= SAME_PERMISSIONS))
                                 .collect(Collectors.toSet()));
     }
 
     private static int bit(Change.Mark mark) {
         return switch (mark) {
+            case SAME_PERMISSIONS -> 32;
             case GROWN -> 1;
             case UNFINISHED -> 2;
             case GENERATED -> 4;
