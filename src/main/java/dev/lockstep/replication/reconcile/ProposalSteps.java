@@ -1,7 +1,7 @@
 package dev.lockstep.replication.reconcile;
 
-import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.EntryPath;

@@ -30,6 +30,7 @@ final class ConflictFormRulesTest {
     @CsvSource({
         "conf.d/shop.conf, .shop (conflict node2 2d711642 hidden).conf",
         "etc/sites-enabled/blog, .blog (conflict node2 2d711642 hidden)",
+        "logrotate.d/nginx, nginx.conflict-node2-2d711642~",
         "conf.d/.htaccess, .htaccess (conflict node2 2d711642)",
         "conf.d/below/shop.conf, shop (conflict node2 2d711642).conf",
         "sites-available/blog, blog (conflict node2 2d711642)",

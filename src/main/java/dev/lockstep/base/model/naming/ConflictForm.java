@@ -23,9 +23,14 @@ public enum ConflictForm {
 
     /// `main.conflict-node2-1a2b3c4d`, for the refs of a git repository and their reflogs. Any file there must
     /// have a name that git-check-ref-format(1) accepts, and a valid ref protects its commits from `git gc`.
-    REF;
+    REF,
+
+    /// `nginx.conflict-node2-1a2b3c4d~`, for `logrotate.d`. logrotate reads hidden files, and skips names that end
+    /// in a tilde only if they do not begin with a dot; see `tabooext` in logrotate(8).
+    BACKUP;
 
     private static final Set<Name> REF_DIRECTORIES = Set.of(Name.of("refs"), Name.of("logs"));
+    private static final Name LOGROTATE = Name.of("logrotate.d");
     private static final Name HEAD = Name.of("HEAD");
     private static final Name OBJECTS = Name.of("objects");
     private static final Name COMMON_DIRECTORY = Name.of("commondir");
@@ -45,6 +50,9 @@ public enum ConflictForm {
             return original.endsWith(".lock") ? ORDINARY : REF;
         }
         Entry parent = tree.entries().apply(directory);
+        if (parent != null && parent.name().equals(LOGROTATE)) {
+            return BACKUP;
+        }
         return parent != null && (endsWith(parent, ".d") || endsWith(parent, "-enabled")) ? HIDDEN : ORDINARY;
     }
 

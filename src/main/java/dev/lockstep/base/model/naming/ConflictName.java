@@ -38,7 +38,7 @@ public record ConflictName(Name contested, ConflictForm form, NodeId node, Diges
     private static final Pattern HIDDEN =
             Pattern.compile("\\.(.+)" + OPEN_MARK + " hidden\\)(\\.[^. ()]*)?", Pattern.DOTALL);
     private static final Pattern REF =
-            Pattern.compile("(.+)\\.conflict-[a-z0-9][a-z0-9_-]{0,62}-[0-9a-f]{8}(?:-[0-9]{1,19})?", Pattern.DOTALL);
+            Pattern.compile("(.+)\\.conflict-[a-z0-9][a-z0-9_-]{0,62}-[0-9a-f]{8}(?:-[0-9]{1,19})?~?", Pattern.DOTALL);
     private static final Pattern EXTENSION = Pattern.compile("(?<=.)\\.[^. ()]*$", Pattern.DOTALL);
 
     /// The text before and after the mark of a name.
@@ -61,6 +61,7 @@ public record ConflictName(Name contested, ConflictForm form, NodeId node, Diges
                     case ORDINARY -> BEGINNING + details + ")";
                     case HIDDEN -> BEGINNING + details + " hidden)";
                     case REF -> REF_BEGINNING + forRef(details);
+                    case BACKUP -> REF_BEGINNING + forRef(details) + "~";
                 });
     }
 
@@ -71,7 +72,14 @@ public record ConflictName(Name contested, ConflictForm form, NodeId node, Diges
     /// @param attempt as for [#name]
     public static Name kept(Name original, ConflictForm form, String node, long attempt) {
         String details = node + (attempt == 1 ? "" : " " + attempt);
-        return marked(original, form, form == ConflictForm.REF ? "-" + forRef(details) : " (" + details + ")");
+        return marked(
+                original,
+                form,
+                switch (form) {
+                    case ORDINARY, HIDDEN -> " (" + details + ")";
+                    case REF -> "-" + forRef(details);
+                    case BACKUP -> "-" + forRef(details) + "~";
+                });
     }
 
     /// A ref may neither contain a space or `..`, nor end with `.` or `.lock`.
@@ -97,7 +105,7 @@ public record ConflictName(Name contested, ConflictForm form, NodeId node, Diges
                 Parts visible = split(wanted(name));
                 yield new Parts("." + visible.stem(), visible.extension());
             }
-            case REF -> new Parts(wanted(name), "");
+            case REF, BACKUP -> new Parts(wanted(name), "");
         };
     }
 
@@ -115,7 +123,7 @@ public record ConflictName(Name contested, ConflictForm form, NodeId node, Diges
 
     // --- parsing ---
 
-    /// Returns the name prefixes of the conflict copies of a file, one for each form.
+    /// Returns the name prefixes of the conflict copies of a file, in all forms.
     public static List<Bytes> beginnings(Name name) {
         return List.of(
                 bytes(parts(name, ConflictForm.ORDINARY).stem() + BEGINNING),
