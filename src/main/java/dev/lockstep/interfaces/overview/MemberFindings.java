@@ -225,8 +225,8 @@ final class MemberFindings {
                 "Start all servers, and run lockstep verify --deep.");
         addIfReported(
                 FindingCode.BITS_DROPPED,
-                "Some setgid or sticky bits on " + node + " are not replicated.",
-                "Remove them, or replicate them with owners by number (see docs/owner.md).");
+                "Some setgid or sticky bits on " + node + " differ from the cluster's.",
+                "See docs/owner.md.");
         addIfReported(
                 FindingCode.OWNERS_NOT_SET,
                 "Some owners or permissions cannot be applied on " + node + ".",
