@@ -156,8 +156,8 @@ public final class NodeRun {
             LogFormat.tell(config.node() + " runs: folder " + config.folder() + ", state " + config.state()
                     + ", listening for peers on " + node.address() + ", API on http://" + api.address());
             if (!config.hasKeys()) {
-                LogFormat.tell("this node accepts only local connections. Nodes do not authenticate each other, and"
-                        + " the API needs no credential");
+                LogFormat.tell("this node accepts only local connections, and only peers of its own user or root."
+                        + " The API needs no credential");
             }
             companion.accompany(ApiClient.at(api.address()));
             new ServiceReport(node, board, started).untilInterrupted();
