@@ -36,7 +36,7 @@ public final class IgnoreRules implements IgnoredPaths {
     public static final Name FILE = Change.Release.RULES_FILE;
 
     public static final int BYTES_MAX = 32 << 10;
-    public static final IgnoreRules NONE = new IgnoreRules(List.of(), List.of());
+    public static final IgnoreRules NONE = new IgnoreRules(List.of(), List.of(), false);
 
     /// The maximum number of asterisks in one path component. The matching time grows exponentially with this
     /// number.
@@ -53,6 +53,7 @@ public final class IgnoreRules implements IgnoredPaths {
 
     private final List<Rule> rules;
     private final List<String> problems;
+    private final boolean isIncomplete;
     /// Caches the result for the most recent directory, because callers check files one directory at a time.
     private volatile Directory last = new Directory(RelativePath.ROOT, "", null);
 
@@ -121,9 +122,10 @@ public final class IgnoreRules implements IgnoredPaths {
     /// @param text the text of the line, for display
     public record Decision(int line, String text, boolean isIgnored) {}
 
-    private IgnoreRules(List<Rule> rules, List<String> problems) {
+    private IgnoreRules(List<Rule> rules, List<String> problems, boolean isIncomplete) {
         this.rules = List.copyOf(rules);
         this.problems = List.copyOf(problems);
+        this.isIncomplete = isIncomplete;
     }
 
     /// Reads a rules file from the root of the folder.
@@ -158,6 +160,7 @@ public final class IgnoreRules implements IgnoredPaths {
         String content = edit.apply(usableLines(text));
         List<Rule> rules = new ArrayList<>();
         List<String> problems = new ArrayList<>();
+        boolean isIncomplete = text.size() > BYTES_MAX;
         int line = 0;
         for (String raw : content.split(content.contains("\n") ? "\n" : "\r", -1)) {
             line++;
@@ -168,11 +171,12 @@ public final class IgnoreRules implements IgnoredPaths {
             Rule rule = new Rule(line, pattern);
             if (isTooHard(pattern)) {
                 problems.add("line " + line + " is skipped because it has too many asterisks");
+                isIncomplete |= !pattern.startsWith("!");
             } else if (rule.matcher().isEmpty()) {
                 problems.add("line " + line + " is not a valid rule: " + shown(rule.bytes()));
             } else if (rules.size() >= RULES_MAX) {
                 problems.add("line " + line + " and all later lines are skipped: the limit is " + RULES_MAX + " rules");
-                return new IgnoreRules(rules, problems);
+                return new IgnoreRules(rules, problems, true);
             } else {
                 rules.add(rule);
                 rule.withoutInvisibleEnd().ifPresent(rules::add);
@@ -181,7 +185,7 @@ public final class IgnoreRules implements IgnoredPaths {
         if (text.size() > BYTES_MAX) {
             problems.add("line " + line + " and all later lines are skipped: the limit is " + BYTES_MAX + " bytes");
         }
-        return new IgnoreRules(rules, problems);
+        return new IgnoreRules(rules, problems, isIncomplete);
     }
 
     /// Returns the lines that end within [#BYTES_MAX], with one character for each byte of their UTF-8 form.
@@ -208,6 +212,12 @@ public final class IgnoreRules implements IgnoredPaths {
     /// Returns the problems that were found in the rules file, as messages for the user.
     public List<String> problems() {
         return problems;
+    }
+
+    /// Returns whether a line that may exclude files was skipped because of a limit. A path that is not ignored may
+    /// then still be meant to stay local.
+    public boolean isIncomplete() {
+        return isIncomplete;
     }
 
     @Override

@@ -43,6 +43,9 @@ public enum HoldReason {
     /// The file is new, and the folder may not have the cluster's current `.lockstepignore`, which might exclude
     /// the file. The file waits until the node has caught up with the log and has read the current rules.
     IGNORE_RULES(Effect.DELAYS, "waits until this server has the cluster's current ignore rules"),
+    /// The file is new, and a line of `.lockstepignore` that might exclude it exceeds a limit and cannot be applied.
+    /// The file waits until somebody corrects that line.
+    SKIPPED_RULE(Effect.BLOCKS, "is new, and is held back until you correct .lockstepignore, which exceeds a limit"),
     /// A directory was just renamed, and another directory may be about to take its old name. Both renames should
     /// be committed together. The rename waits 50 ms for such a directory. If one appears, the rename waits until
     /// the files of the new directory are committed, for at most 3 s.

@@ -189,7 +189,8 @@ final class PathStates {
             when one.mayBeOpen() -> Optional.of(new Found(Stage.OPEN, "is still open for writing", Optional.of(path)));
             case LocalChange.Held(var _, OrderVerdict.Hold hold, var _) -> {
                 HoldReason cause = hold.cause().reason();
-                boolean isBlocked = cause == HoldReason.NO_SPACE || cause == HoldReason.HALTED;
+                boolean isBlocked =
+                        cause == HoldReason.NO_SPACE || cause == HoldReason.HALTED || cause == HoldReason.SKIPPED_RULE;
                 yield Optional.of(new Found(isBlocked ? Stage.BLOCKED : Stage.UNCOMMITTED, hold.text()));
             }
             case LocalChange _

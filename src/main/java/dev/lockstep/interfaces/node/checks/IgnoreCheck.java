@@ -144,6 +144,10 @@ public final class IgnoreCheck {
                         ? OrderedDirectories.Listed.parse(text).rules()
                         : IgnoreRules.parse(text);
                 List<String> problems = new ArrayList<>(rules.problems());
+                if (file.equals(IgnoreRules.FILE) && rules.isIncomplete()) {
+                    problems.add("no new file is replicated, because a skipped line might exclude it: shorten the"
+                            + " file, or simplify that line");
+                }
                 problems.addAll(SuspiciousRules.find(rules, folder, PATIENCE));
                 known = new Checked(text, now, List.copyOf(problems));
                 checked.put(file, known);

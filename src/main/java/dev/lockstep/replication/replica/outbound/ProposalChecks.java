@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /// The following changes are held back:
 ///
 /// - deletions that the [DeletionGuard] has halted
-/// - new files, until the ignore rules are known
+/// - new files, until the ignore rules are known and can all be applied
 /// - renames that wait for the last lines of a rotated log file, or for a directory that will take over the old
 ///   name
 public final class ProposalChecks {
@@ -81,6 +81,8 @@ public final class ProposalChecks {
                 reason = HoldReason.REPLACEMENT;
             } else if (lacksRules(group, areRulesKnown)) {
                 reason = HoldReason.IGNORE_RULES;
+            } else if (trees.disk().rules().isIncomplete() && group.stream().anyMatch(ProposalChecks::isIgnorable)) {
+                reason = HoldReason.SKIPPED_RULE;
             }
             for (Inode file : reason == null ? List.<Inode>of() : Lineup.files(group)) {
                 obstacles.put(file, reason);
@@ -216,6 +218,14 @@ public final class ProposalChecks {
                 .toList();
         ignored.forEach(scans::now);
         return !ignored.isEmpty();
+    }
+
+    /// Returns whether an ignore rule could exclude the change. Rules apply only to new entries, and never to the
+    /// file that contains them.
+    private static boolean isIgnorable(Step.ProposedChange proposed) {
+        return proposed.change() instanceof Change.Put put
+                && put.entry().isEmpty()
+                && !put.entryPath().path().equals(FolderRules.PATH);
     }
 
     // --- deletions ---

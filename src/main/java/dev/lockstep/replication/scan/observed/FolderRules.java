@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /// file.
 ///
 /// A change of the ignore rules causes a scan of the whole folder. `ProposalGate` holds back new files until this
-/// folder has the cluster's current rules. Only the control loop reads the files, but any thread may match paths.
+/// folder has the cluster's current rules, and all of them can be applied. Only the control loop reads the files,
+/// but any thread may match paths.
 public final class FolderRules implements IgnoredPaths {
     public static final Name PLAIN = Name.of(".lockstepplain");
 
@@ -103,6 +104,11 @@ public final class FolderRules implements IgnoredPaths {
     /// Returns whether renaming a directory from `from` to `to` can change which files below it are ignored.
     public boolean dependOn(RelativePath from, RelativePath to) {
         return rules.isAnyAnchored() || rules.isIgnored(from, true) || rules.isIgnored(to, true);
+    }
+
+    /// See [IgnoreRules#isIncomplete].
+    public boolean isIncomplete() {
+        return rules.isIncomplete();
     }
 
     public OrderedDirectories.Listed ordered() {
