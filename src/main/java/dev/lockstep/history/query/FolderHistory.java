@@ -318,11 +318,12 @@ public final class FolderHistory {
 
     // --- list ---
 
-    /// Selects one page of a long listing.
+    /// Selects one page of a long listing, and the directories that its totals cover.
     ///
     /// @param after the last name of the previous page; empty for the first page
     /// @param limit the maximum number of entries, up to [#ENTRIES_MAX]
-    public record Excerpt(Optional<Name> after, int limit) {}
+    /// @param mayList decides whether the caller may list the directory at a path, and thus learn its totals
+    public record Excerpt(Optional<Name> after, int limit, BiPredicate<RelativePath, Entry> mayList) {}
 
     /// Lists the entries of a directory, or a single file.
     ///
@@ -405,10 +406,10 @@ public final class FolderHistory {
                         excerpt.after().orElse(null),
                         excerpt.limit() + 1)
                 : found.stream().toList();
-        DirectoryTotals totals = new DirectoryTotals(view);
+        DirectoryTotals totals = new DirectoryTotals(view, excerpt.mayList());
         return entries.stream()
                 .map(entry -> entry.content().isDirectory()
-                        ? directory(entry, totals.below(entry.id()), view)
+                        ? directory(entry, totals.below(path.child(entry.name()), entry), view)
                         : file(entry, view))
                 .toList();
     }

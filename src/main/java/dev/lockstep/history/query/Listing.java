@@ -30,7 +30,8 @@ public record Listing(
     public record DeletedFile(
             String path, long size, @Nullable String time, String node) {}
 
-    /// One entry of a listing. If a directory has too many entries to count, its totals are null.
+    /// One entry of a listing. A directory's totals leave out the subdirectories that the caller may not list.
+    /// They are null if the caller may not list the directory itself, or if it has too many entries to count.
     ///
     /// @param type `file`, `symlink` or `directory`
     /// @param size the size in bytes. For a directory, the total size of all files below it

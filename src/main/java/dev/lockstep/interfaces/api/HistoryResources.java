@@ -94,9 +94,10 @@ final class HistoryResources {
         boolean withDeleted = call.isSet("deleted");
         OptionalLong at = PointInTimeParameter.at(call, changes);
         RelativePath path = call.path();
-        FolderHistory.Excerpt excerpt =
-                new FolderHistory.Excerpt(call.parameter("after").map(HistoryResources::name), (int)
-                        call.number("limit", FolderHistory.ENTRIES_MAX, 1, FolderHistory.ENTRIES_MAX));
+        FolderHistory.Excerpt excerpt = new FolderHistory.Excerpt(
+                call.parameter("after").map(HistoryResources::name),
+                (int) call.number("limit", FolderHistory.ENTRIES_MAX, 1, FolderHistory.ENTRIES_MAX),
+                call.clearance()::mayList);
         if (at.isPresent() && withDeleted) {
             throw new IllegalArgumentException("the parameters 'at' and 'deleted' cannot be combined, because deleted"
                     + " paths cannot be listed for an earlier point in time");

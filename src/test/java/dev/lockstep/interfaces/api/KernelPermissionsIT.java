@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Compares the API's permission checks with the kernel's. Unprivileged users try every API operation on a
@@ -112,6 +115,7 @@ final class KernelPermissionsIT {
                                 "read FILE",
                                 "read SYMLINK",
                                 "list DIRECTORY",
+                                "count DIRECTORY",
                                 "write FILE",
                                 "write SYMLINK",
                                 "delete FILE",
@@ -154,6 +158,7 @@ final class KernelPermissionsIT {
                                     JsonMapper.shared().readTree(answer.text()).findValuesAsString("name"))
                             .as("%s lists %s", guest, item)
                             .containsExactlyInAnyOrderElementsOf(names);
+                    compareTotals(guest, there, JsonMapper.shared().readTree(answer.text()));
                 }
             } else if (item.kind() != Kind.SPECIAL) {
                 for (String resource : List.of("files", "history", "trace", "ignored")) {
@@ -166,6 +171,47 @@ final class KernelPermissionsIT {
                 }
             }
         }
+    }
+
+    /// Checks that the totals of each subdirectory in a listing cover exactly the files that the user can find.
+    private void compareTotals(Guest guest, Path directory, JsonNode listing) throws Exception {
+        for (JsonNode entry : listing.get("entries")) {
+            Path below = directory.resolve(entry.get("name").asString());
+            if (!entry.get("type").asString().equals("directory")) {
+                continue;
+            }
+            boolean isListable = guest.succeeds(() -> list(below, true));
+            verdicts.add("count DIRECTORY " + isListable);
+            if (isListable) {
+                LongSummaryStatistics sizes = sizes(guest, below);
+                softly.assertThat(List.of(
+                                entry.get("files").asLong(), entry.get("size").asLong()))
+                        .as("%s gets the totals of %s", guest, below)
+                        .containsExactly(sizes.getCount(), sizes.getSum());
+            } else {
+                softly.assertThat(Stream.of("files", "size", "modified", "node").map(entry::get))
+                        .as("%s gets the totals of %s", guest, below)
+                        .allMatch(JsonNode::isNull);
+            }
+        }
+    }
+
+    /// Returns the sizes of the files and symlinks that the user can find below a directory.
+    private static LongSummaryStatistics sizes(Guest guest, Path directory) throws Exception {
+        List<String> names = new ArrayList<>();
+        guest.succeeds(() -> names.addAll(list(directory, true)));
+        LongSummaryStatistics sizes = new LongSummaryStatistics();
+        for (String name : names) {
+            Path path = directory.resolve(name);
+            BasicFileAttributes found =
+                    Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            if (found.isDirectory()) {
+                sizes.combine(sizes(guest, path));
+            } else {
+                sizes.accept(found.size());
+            }
+        }
+        return sizes;
     }
 
     private static String read(Path file) throws IOException {

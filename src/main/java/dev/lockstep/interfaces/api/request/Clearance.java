@@ -179,6 +179,12 @@ public final class Clearance {
         return !isGuest || listed.computeIfAbsent(directory, path -> may(Wish.LIST, path));
     }
 
+    /// Returns whether the sender may list `directory`. For a guest (an unprivileged local user), the result is
+    /// false unless `directory` is still at `path`, because the permissions are looked up by path.
+    public boolean mayList(RelativePath path, Entry directory) {
+        return !isGuest || (mayList(path) && isCurrent(path, directory));
+    }
+
     /// Returns whether the sender could discover a path by listing directories, starting at the directory that
     /// the request names. The names in a directory must remain secret from a user who may enter it but not list
     /// it.
@@ -205,12 +211,13 @@ public final class Clearance {
     /// Returns whether the sender may read the content of `file`. For a guest (an unprivileged local user), the
     /// result is false unless `file` is the current revision at `path`.
     public boolean mayRead(RelativePath path, Entry file) {
-        return !isGuest
-                || (mayRead(path)
-                        && access.entry(path)
-                                .filter(now -> now.id().equals(file.id())
-                                        && now.revision().equals(file.revision()))
-                                .isPresent());
+        return !isGuest || (mayRead(path) && isCurrent(path, file));
+    }
+
+    private boolean isCurrent(RelativePath path, Entry entry) {
+        return access.entry(path)
+                .filter(now -> now.id().equals(entry.id()) && now.revision().equals(entry.revision()))
+                .isPresent();
     }
 
     /// Returns whether the sender may see the name of an entry or of a deleted file.
