@@ -1,62 +1,40 @@
 package dev.lockstep.decay;
 
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.folder.NativeFolderRoot;
+import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.IndexRecord;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileChannel.MapMode;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Map;
-import java.util.Set;
+import java.nio.file.attribute.FileTime;
+import java.util.Objects;
 
-/// Simulates silent corruption: changes a byte of a file without changing its stat data (size, mtime, ctime,
-/// inode).
+/// Simulates silent corruption: a byte of a file changes, while its stat data still matches the folder index.
 ///
-/// This uses mmap. Once a mapped page is dirty, the kernel does not notice further writes to it until the page
-/// has been written back. On tmpfs, pages are never written back.
-public final class Decay implements AutoCloseable {
-    private final Path file;
-    private final Arena arena = Arena.ofShared();
-    private final MemorySegment bytes;
+/// Only root could change a byte on the disk without changing the ctime. This class therefore writes the byte,
+/// and stores the new ctime in the index. The node must not run meanwhile.
+public final class Decay {
+    private Decay() {}
 
-    /// Maps the file and rewrites its first byte with the same value. This is the last time that the stat data
-    /// changes.
-    ///
-    /// @param file a file that is not empty
-    public Decay(Path file) throws IOException {
-        this.file = file;
-        Set<StandardOpenOption> options = Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE);
-        try (FileChannel channel = FileChannel.open(file, options)) {
-            bytes = channel.map(MapMode.READ_WRITE, 0, channel.size(), arena);
+    /// Flips one bit of the byte at `offset` in a file that the index has recorded.
+    public static void spoil(Path folder, FolderIndex index, String name, int offset) throws IOException {
+        Path file = folder.resolve(name);
+        FileTime mtime = Files.getLastModifiedTime(file);
+        try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+            bytes.seek(offset);
+            int old = bytes.read();
+            bytes.seek(offset);
+            bytes.write(old ^ 1);
         }
-        bytes.set(ValueLayout.JAVA_BYTE, 0, bytes.get(ValueLayout.JAVA_BYTE, 0));
-    }
-
-    /// Returns `/dev/shm`, which is in memory, or the temporary directory if `/dev/shm` is not writable.
-    public static Path memory() {
-        Path memory = Path.of("/dev/shm");
-        return Files.isWritable(memory) ? memory : Path.of(System.getProperty("java.io.tmpdir"));
-    }
-
-    /// Flips one bit of the byte at `offset`, which has to be within the first page of the file.
-    public void spoil(int offset) throws IOException {
-        Map<String, Object> before = stamp();
-        bytes.set(ValueLayout.JAVA_BYTE, offset, (byte) (bytes.get(ValueLayout.JAVA_BYTE, offset) ^ 1));
-        if (!before.equals(stamp())) {
-            throw new IllegalStateException("the kernel has noticed: not on a file system in memory?");
+        Files.setLastModifiedTime(file, mtime);
+        RelativePath path = RelativePath.of(name);
+        IndexRecord record = Objects.requireNonNull(index.at(path));
+        try (NativeFolderRoot root = NativeFolderRoot.open(folder)) {
+            Stamp now = Objects.requireNonNull(root.stat(path));
+            index.put(record.seen(now.completedBy(record.stamp()), true));
         }
-    }
-
-    private Map<String, Object> stamp() throws IOException {
-        return Files.readAttributes(file, "unix:ino,size,lastModifiedTime,ctime,mode", LinkOption.NOFOLLOW_LINKS);
-    }
-
-    @Override
-    public void close() {
-        arena.close();
     }
 }

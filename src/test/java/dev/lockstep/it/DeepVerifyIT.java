@@ -3,11 +3,12 @@ package dev.lockstep.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.decay.Decay;
+import dev.lockstep.disk.index.FolderIndex;
+import dev.lockstep.disk.index.rocksdb.RocksIndexStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 
 /// Tests `verify --deep` on silent corruption: bytes in users' files change while the stat data stays the same.
-/// The folders are on tmpfs, where this can be simulated without root, see [Decay].
+/// See [Decay] for how this is simulated.
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 final class DeepVerifyIT {
     private static final Duration SOON = Duration.ofSeconds(40);
@@ -26,7 +27,7 @@ final class DeepVerifyIT {
 
     @BeforeEach
     void found() throws Exception {
-        cluster = LocalCluster.planned(Decay.memory(), 3, List.of()).embedding(1, 2, 3);
+        cluster = LocalCluster.planned(3, List.of()).embedding(1, 2, 3);
         cluster.startAll();
         cluster.awaitSame(SOON);
     }
@@ -36,29 +37,18 @@ final class DeepVerifyIT {
         cluster.close();
     }
 
-    /// Corrupts files after they have been replicated to all nodes. The given nodes are stopped first, because
-    /// the corruption uses mmap, and unmapping a file causes an inotify event. A running node would then treat
-    /// the changed bytes as an edit.
+    /// Stops the given nodes, and corrupts files that have been replicated to them.
     ///
     /// @param names the files to corrupt in the folder of each of the given nodes
-    private void spoil(List<Node> nodes, String... names) throws Exception {
-        List<Decay> decays = new ArrayList<>();
-        try {
-            for (Node node : nodes) {
+    private static void spoil(List<Node> nodes, String... names) throws Exception {
+        for (Node node : nodes) {
+            node.term();
+            try (RocksIndexStore store = RocksIndexStore.open(node.state().resolve("index"));
+                    FolderIndex index = new FolderIndex(store)) {
                 for (String name : names) {
-                    decays.add(new Decay(node.folder().resolve(name)));
+                    Decay.spoil(node.folder(), index, name, 100);
                 }
-                node.httpApi().scan(SOON);
             }
-            cluster.awaitSame(SOON);
-            for (Node node : nodes) {
-                node.term();
-            }
-            for (Decay decay : decays) {
-                decay.spoil(100);
-            }
-        } finally {
-            decays.forEach(Decay::close);
         }
     }
 

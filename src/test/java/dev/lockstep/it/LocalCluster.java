@@ -48,12 +48,7 @@ final class LocalCluster implements AutoCloseable {
 
     /// @param flags additional flags for the JVM of each node
     static LocalCluster planned(int size, List<String> flags) throws IOException {
-        return planned(Path.of(System.getProperty("java.io.tmpdir")), size, flags);
-    }
-
-    /// @param parent the directory in which the cluster is created, which determines the file system
-    static LocalCluster planned(Path parent, int size, List<String> flags) throws IOException {
-        Path home = Files.createTempDirectory(parent, "lockstep-it").toRealPath();
+        Path home = Files.createTempDirectory("lockstep-it").toRealPath();
         return planned(home, Collections.nCopies(size, home), flags);
     }
 

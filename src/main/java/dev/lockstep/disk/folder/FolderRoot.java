@@ -161,6 +161,14 @@ public interface FolderRoot extends AutoCloseable {
 
     FreeSpace freeSpace() throws FolderException;
 
+    /// Returns whether a file is on tmpfs or ramfs. There, a write through a memory mapping may leave the stat
+    /// data unchanged, and no disk can damage the content.
+    ///
+    /// @param stamp the stat data of the file
+    default boolean isInMemory(RelativePath path, Stamp stamp) throws FolderException {
+        return false;
+    }
+
     /// Opens a regular file for reading. FIFOs, sockets and devices are detected without opening them.
     ///
     /// @throws FolderException [Errno#LOOP] for a symlink, [Errno#IS_DIRECTORY], [Errno#NOT_REGULAR]

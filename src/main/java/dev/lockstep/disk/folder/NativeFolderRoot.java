@@ -47,6 +47,8 @@ public final class NativeFolderRoot implements FolderRoot {
     /// The blocks that ext4 counts as free, but does not even give to root. See `reserved_clusters` in the
     /// kernel's ext4 documentation.
     private static final long EXT4_OWN_BLOCKS_MAX = 4096;
+    private static final long TMPFS = 0x01021994L;
+    private static final long RAMFS = 0x858458f6L;
 
     private final Path location;
     private final ScratchPool scratches;
@@ -57,6 +59,8 @@ public final class NativeFolderRoot implements FolderRoot {
     private final int user;
     private final int group;
     private final Map<Thread, OpenDirectories> kept = new ConcurrentHashMap<>();
+    /// Null until [#isInMemory] has examined the root's own file system.
+    private volatile @Nullable Boolean isRootInMemory;
 
     private NativeFolderRoot(
             Path location, ScratchPool scratches, Descriptor descriptor, Descent descent, DiskNumbers numbers) {
@@ -322,6 +326,31 @@ public final class NativeFolderRoot implements FolderRoot {
                     statfs.get(ValueLayout.JAVA_LONG, 48),
                     statfs.get(ValueLayout.JAVA_LONG, 40),
                     Math.max(available, ofRoot) * blockBytes);
+        });
+    }
+
+    @Override
+    public boolean isInMemory(RelativePath path, Stamp stamp) throws FolderException {
+        if (stamp.device() != 0) {
+            return isInMemory(path);
+        }
+        Boolean known = isRootInMemory;
+        if (known == null) {
+            known = isInMemory(RelativePath.ROOT);
+            isRootInMemory = known;
+        }
+        return known;
+    }
+
+    private boolean isInMemory(RelativePath path) throws FolderException {
+        return opened("open", path, (scratch, place) -> {
+            MemorySegment statfs = scratch.struct();
+            require(
+                    NativeCalls.call(scratch, SystemCall.FSTATFS, place, statfs.address()),
+                    "identify file system of",
+                    path);
+            long type = statfs.get(ValueLayout.JAVA_LONG, 0);
+            return type == TMPFS || type == RAMFS;
         });
     }
 

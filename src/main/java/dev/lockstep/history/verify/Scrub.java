@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A file is damaged if the digest differs although no application has modified the file. A damaged file is
 /// restored from this node's stored contents or from a peer. The damaged bytes are kept in the history under
-/// their own digest.
+/// their own digest. On a file system in memory, a difference is an edit through a memory mapping instead.
 ///
 /// Only one run is active at a time, on its own thread. Memory usage does not depend on the number of files.
 /// Thread-safe.
@@ -49,6 +49,7 @@ public final class Scrub implements AutoCloseable {
     private final FolderIndex index;
     private final FolderRoot root;
     private final BiConsumer<IndexRecord, Content.File> repair;
+    private final Consumer<RelativePath> edited;
     private final LongConsumer pace;
     private final AtomicLong filesRead = new AtomicLong();
     private final AtomicLong bytesRead = new AtomicLong();
@@ -86,15 +87,26 @@ public final class Scrub implements AutoCloseable {
 
     /// @param repair restores a damaged file. It receives the file's record in the folder index, and the damaged
     ///     content
-    public Scrub(FolderIndex index, FolderRoot root, BiConsumer<IndexRecord, Content.File> repair) {
-        this(index, root, repair, _ -> {});
+    /// @param edited receives the path of a file that was edited without a change of its stat data
+    public Scrub(
+            FolderIndex index,
+            FolderRoot root,
+            BiConsumer<IndexRecord, Content.File> repair,
+            Consumer<RelativePath> edited) {
+        this(index, root, repair, edited, _ -> {});
     }
 
     /// @param pace receives the number of bytes after each read, and may sleep to throttle the run
-    public Scrub(FolderIndex index, FolderRoot root, BiConsumer<IndexRecord, Content.File> repair, LongConsumer pace) {
+    public Scrub(
+            FolderIndex index,
+            FolderRoot root,
+            BiConsumer<IndexRecord, Content.File> repair,
+            Consumer<RelativePath> edited,
+            LongConsumer pace) {
         this.index = index;
         this.root = root;
         this.repair = repair;
+        this.edited = edited;
         this.pace = pace;
     }
 
@@ -191,7 +203,12 @@ public final class Scrub implements AutoCloseable {
         }
         try {
             Digest now = digestIfUntouched(path, record.stamp(), buffer);
-            if (now != null && !now.equals(file.digest()) && record.equals(index.record(inode))) {
+            if (now == null || now.equals(file.digest()) || !record.equals(index.record(inode))) {
+                return;
+            }
+            if (root.isInMemory(path, record.stamp())) {
+                edited.accept(path);
+            } else {
                 damaged(record, path, now);
             }
         } catch (IOException refused) {

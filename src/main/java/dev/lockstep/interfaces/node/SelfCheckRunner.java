@@ -63,7 +63,8 @@ final class SelfCheckRunner implements AutoCloseable {
         this.replica = replica;
         this.audit = audit;
         ReadThrottle pace = new ReadThrottle(System::nanoTime, this::rest);
-        this.scrub = new Scrub(stores.index(), stores.root(), replica.repairs()::replaceDamaged, pace);
+        this.scrub = new Scrub(
+                stores.index(), stores.root(), replica.repairs()::replaceDamaged, replica.repairs()::scanEdited, pace);
         this.check = new SelfCheck(
                 () -> run.config().tuned().checkEvery(),
                 saved(),

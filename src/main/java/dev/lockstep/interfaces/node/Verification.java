@@ -52,7 +52,7 @@ public final class Verification {
         PeerQuestions questions = agreement.questions();
         PeerQuestions withFolder =
                 new PeerQuestions(endpoint.self(), endpoint.port(), members::withFolder, members::all);
-        Scrub scrub = run.life().add(new Scrub(index, storage.folder(), replica.repairs()::replaceDamaged));
+        Scrub scrub = run.life().add(new Scrub(index, storage.folder(), replica.repairs()::replaceDamaged, replica.repairs()::scanEdited));
         FolderAudit audit = new FolderAudit(run.node(), storage.catalog(), index, storage.folder());
         this.barrier = new Barrier(
                 run.node(), agreement.consensus(), replica, replication.watch(), withFolder, members::isReader);

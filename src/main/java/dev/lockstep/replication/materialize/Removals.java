@@ -77,7 +77,8 @@ final class Removals {
                 putBack(out, at, path);
                 return new StepResult.Changed(path);
             }
-            isCertain = lease.isCertain();
+            // In memory, only the content reveals an earlier write through a memory mapping.
+            isCertain = lease.isCertain() && !out.root().isInMemory(out.path(), displaced);
         }
         forget(record);
         keep(record, path, out, displaced, isCertain);

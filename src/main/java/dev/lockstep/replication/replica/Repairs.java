@@ -48,6 +48,11 @@ public final class Repairs {
         });
     }
 
+    /// Scans a file that a program has edited without changing its stat data.
+    public void scanEdited(RelativePath path) {
+        background.loop().execute(() -> scans.reread(path));
+    }
+
     /// Compares the catalog, the folder index and the folder again. This is needed when a consistency check has
     /// found differences without a pending change. If the index maps two files to the same catalog entry, the
     /// second file is proposed as a new file, so that all nodes receive it.

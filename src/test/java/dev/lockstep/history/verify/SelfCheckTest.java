@@ -100,7 +100,7 @@ final class SelfCheckTest {
     private void start(Duration every) {
         ReadThrottle.Rest rest = time -> rested = rested.plus(time);
         ReadThrottle pace = new ReadThrottle(() -> nowNanos += 1_000_000, rest);
-        scrub = new Scrub(index, root, (record, now) -> damaged.add(index.path(record)), pace);
+        scrub = new Scrub(index, root, (record, now) -> damaged.add(index.path(record)), _ -> {}, pace);
         OldContentCheck old = new OldContentCheck() {
             @Override
             public List<Digest> list(@Nullable Digest after, int limit) {

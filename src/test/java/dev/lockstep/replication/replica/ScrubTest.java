@@ -11,12 +11,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Tests files whose content is corrupt although their stat data is unchanged (bit rot). There are no peers, so
 /// intact copies come from the history.
@@ -25,23 +24,16 @@ class ScrubTest {
     /// A file content that is too large for a Raft log entry, so the node cannot restore it from the log.
     private static final String LARGE = GOOD.repeat(10);
 
-    private Path home;
     private SoloFolder solo;
 
     @BeforeEach
-    void open() throws IOException {
-        home = Files.createTempDirectory(Decay.memory(), "scrub");
+    void open(@TempDir Path home) throws IOException {
         solo = new SoloFolder(home);
     }
 
     @AfterEach
     void close() throws Exception {
         solo.close();
-        try (Stream<Path> paths = Files.walk(home)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 
     private static String name(String content) {
@@ -78,10 +70,7 @@ class ScrubTest {
         Path file = solo.folder.resolve("f");
         Files.writeString(file, content);
         solo.start();
-        try (Decay decay = new Decay(file)) {
-            solo.awaitSettled();
-            decay.spoil(7);
-        }
+        Decay.spoil(solo.folder, solo.index, "f", 7);
         return file;
     }
 

@@ -289,7 +289,7 @@ public final class SoloFolder {
                 accounts);
         replica = started;
         started.prefer(precedence);
-        Scrub reader = new Scrub(index, root, started.repairs()::replaceDamaged);
+        Scrub reader = new Scrub(index, root, started.repairs()::replaceDamaged, started.repairs()::scanEdited);
         scrub = reader;
         open.addAll(List.of(nativeFolder, nativeState, transfer, started, reader));
         beforeStart.accept(started);

@@ -421,7 +421,7 @@ public final class FolderScanner {
             throws IOException {
         IndexRecord record = index.record(inode);
         if (record != null && stamp.isUnchangedSince(record.stamp()) && !isKnownToDiffer(record)) {
-            if (proof.isProof(record, stamp, cause)) {
+            if (proof.isProof(record, stamp, cause) && !(cause == Cause.WRITTEN && root.isInMemory(path, stamp))) {
                 seeUnchanged(path, record, diskName, stamp, cause);
                 return new ScanResult.Compared();
             }
