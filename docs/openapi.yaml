@@ -1796,7 +1796,7 @@ components:
         user: {type: string}
         node: {type: string}
         since: {type: integer, description: 'The time of the acquisition, in milliseconds since 1970'}
-        token: {type: integer, description: 'The fencing token, which is the log index of the acquisition'}
+        token: {type: integer, description: 'The fencing token, which is the log index of the acquisition, plus an offset after `lockstep recover`'}
         isSilent: {type: boolean, description: Whether the holder has been challenged and has not answered yet}
     LockHolders:
       type: object

@@ -37,6 +37,7 @@ final class LostMajorityIT {
                                     lost.http())
                             .output());
             assertThat(mirror(cluster, left, "").code()).isZero();
+            long token = fencingToken(lost);
             lost.kill9();
             cluster.node(2).kill9();
             Files.writeString(left.folder().resolve("waiting"), "since nobody agrees");
@@ -60,6 +61,9 @@ final class LostMajorityIT {
             assertThat(left.httpApi().sync(false, SOON).statusCode()).isEqualTo(200);
             assertThat(left.folder().resolve("committed")).hasContent("on all three");
             assertThat(left.httpApi().history("waiting").get("revisions")).hasSize(1);
+            assertThat(fencingToken(left))
+                    .as("exceeds every token that the lost nodes could have granted")
+                    .isGreaterThan(token + 1_000_000_000L);
 
             Await.assertedByCommand(
                     "the file without bytes is named",
@@ -79,6 +83,12 @@ final class LostMajorityIT {
             lost.start();
             assertThat(lost.awaitEnd().output()).contains("was replaced");
         }
+    }
+
+    private static long fencingToken(Node node) throws Exception {
+        Shell.Ended ended =
+                Launch.command(node.folder(), "lock", "--api", node.http(), "job", "--", "printenv", "LOCKSTEP_TOKEN");
+        return Long.parseLong(ended.output().strip().lines().toList().getLast());
     }
 
     private static Shell.Ended mirror(LocalCluster cluster, Node node, String options) throws Exception {

@@ -15,7 +15,7 @@ import dev.lockstep.disk.state.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -38,7 +38,7 @@ public final class LostMembers {
     private LostMembers(Path state, List<Member> members) {
         this.state = state;
         this.members = List.copyOf(members);
-        this.recovery = members.isEmpty() ? OptionalLong.empty() : OptionalLong.of(new SecureRandom().nextLong());
+        this.recovery = members.isEmpty() ? OptionalLong.empty() : OptionalLong.of(RecoveryId.at(Instant.now()));
     }
 
     /// The result of a recovery.

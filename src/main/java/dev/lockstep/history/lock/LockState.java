@@ -23,13 +23,13 @@ public record LockState(long version, @Nullable Holder holder, boolean isGranted
     /// @param since the time of the acquisition, in milliseconds since 1970
     /// @param isSilent whether the holder has been challenged, and has not answered yet
     public record Holder(String path, String user, String node, long since, long token, boolean isSilent) {
-        static Holder of(RelativePath path, HeldLock lock) {
+        static Holder of(RelativePath path, HeldLock lock, long tokenOffset) {
             return new Holder(
                     path.toString(),
                     lock.user(),
                     lock.node().value(),
                     lock.sinceMillis(),
-                    lock.token(),
+                    tokenOffset + lock.token(),
                     lock.isChallenged());
         }
     }

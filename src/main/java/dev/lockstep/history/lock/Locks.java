@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,13 +38,22 @@ public final class Locks {
     private final LogProgress progress;
     private final LockHandover files;
     private final LockLeases leases;
+    private final LongSupplier tokenOffset;
 
-    public Locks(Catalog catalog, Consensus consensus, LogProgress progress, LockHandover files, LockLeases leases) {
+    /// @param tokenOffset supplies the difference between a fencing token and the log index of the acquisition
+    public Locks(
+            Catalog catalog,
+            Consensus consensus,
+            LogProgress progress,
+            LockHandover files,
+            LockLeases leases,
+            LongSupplier tokenOffset) {
         this.catalog = catalog;
         this.consensus = consensus;
         this.progress = progress;
         this.files = files;
         this.leases = leases;
+        this.tokenOffset = tokenOffset;
     }
 
     public LockHandover files() {
@@ -60,7 +70,7 @@ public final class Locks {
     /// Returns the holders according to this node's catalog, which may be out of date.
     public List<LockState.Holder> holders() {
         return catalog.read(view -> view.locks().all()).entrySet().stream()
-                .map(one -> LockState.Holder.of(one.getKey(), one.getValue()))
+                .map(one -> LockState.Holder.of(one.getKey(), one.getValue(), tokenOffset.getAsLong()))
                 .toList();
     }
 
@@ -179,7 +189,8 @@ public final class Locks {
         Optional<LockRun> run = lastRun(path);
         return new LockState(
                 lock.map(HeldLock::version).orElse(0L),
-                lock.map(held -> LockState.Holder.of(path, held)).orElse(null),
+                lock.map(held -> LockState.Holder.of(path, held, tokenOffset.getAsLong()))
+                        .orElse(null),
                 isGranted,
                 run.filter(last -> leases.isRecent(last, period)).isPresent(),
                 run.map(LockRun::coveredIndex).orElse(0L));

@@ -6,6 +6,7 @@ import dev.lockstep.base.model.naming.LinkTargets;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.members.Members;
 import dev.lockstep.cluster.members.PeerQuestions;
+import dev.lockstep.cluster.members.RecoveryId;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.history.lock.LockHandover;
 import dev.lockstep.history.lock.LockLeases;
@@ -52,7 +53,9 @@ public final class Verification {
         PeerQuestions questions = agreement.questions();
         PeerQuestions withFolder =
                 new PeerQuestions(endpoint.self(), endpoint.port(), members::withFolder, members::all);
-        Scrub scrub = run.life().add(new Scrub(index, storage.folder(), replica.repairs()::replaceDamaged, replica.repairs()::scanEdited));
+        Scrub scrub = run.life()
+                .add(new Scrub(
+                        index, storage.folder(), replica.repairs()::replaceDamaged, replica.repairs()::scanEdited));
         FolderAudit audit = new FolderAudit(run.node(), storage.catalog(), index, storage.folder());
         this.barrier = new Barrier(
                 run.node(), agreement.consensus(), replica, replication.watch(), withFolder, members::isReader);
@@ -64,7 +67,8 @@ public final class Verification {
                         storage.catalog(),
                         barrier,
                         new LinkTargets(Bytes.utf8(storage.folder().location().toString()))),
-                new LockLeases(run.node(), System::nanoTime, InstantSource.system()));
+                new LockLeases(run.node(), System::nanoTime, InstantSource.system()),
+                () -> RecoveryId.tokenOffset(members.recovery()));
         this.deepVerify = new DeepVerify(run.node(), scrub, questions, run.life()::fail);
         this.folders = new FolderComparison(
                 barrier,

@@ -76,7 +76,7 @@ public sealed interface Command {
 
     /// Records that the cluster was recovered from the loss of a majority, which may have reused log indexes.
     ///
-    /// @param id a random number, by which clients notice the recovery
+    /// @param id a number that differs for each recovery, by which clients notice the recovery
     record NoteRecovery(long id) implements Command {}
 
     /// Creates, replaces or revokes the API credential with this name.

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /// The record of a cluster lock that has a holder. A free lock has no record.
 ///
 /// @param version the log index of the command that wrote this record
-/// @param token the log index of the acquisition, which serves as a fencing token
+/// @param token the log index of the acquisition, from which the fencing token is derived
 /// @param id the secret with which the holder identifies itself
 /// @param node the node through which the holder renews its lease
 /// @param sinceMillis the time of the acquisition on that node's clock; for display only

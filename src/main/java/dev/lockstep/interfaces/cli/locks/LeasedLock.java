@@ -88,7 +88,7 @@ public final class LeasedLock {
     /// Returns the log index up to which an earlier holder has handled all changes, or 0. An index beyond the end
     /// of the log was recorded before `lockstep recover`, and does not count.
     public long coveredIndex() {
-        return granted.coveredIndex() < token() ? granted.coveredIndex() : 0;
+        return granted.coveredIndex() < granted.version() ? granted.coveredIndex() : 0;
     }
 
     /// Returns the number that the last run has passed to [#record], or 0.
