@@ -133,4 +133,22 @@ final class LateWritesTest {
                 .filteredOn(path -> path.toString().contains("(conflict node2"))
                 .hasSize(isDeleted ? 0 : 1);
     }
+
+    @ParameterizedTest
+    @CsvSource({"80, false", "80, true", "100000, false", "100000, true", "1100000, false"})
+    void writeLongAfterTheReplacementIsKeptWithoutFileLeases(int bytes, boolean isDeleted) {
+        save(700, bytes);
+        acts(2_000, 2, new UserStep.Open(1, FILE, UserStep.Opening.APPEND), 0);
+        if (isDeleted) {
+            acts(3_000, 1, new UserStep.Remove(FILE), 0);
+        } else {
+            save(3_000, bytes);
+        }
+        acts(600_000, 2, new UserStep.Write(1, 7, 1), 0);
+
+        Simulation.Ending ending = Simulation.run(new Script(SETTING.withoutLeases(), lines), snapshots, null);
+
+        assertThat(ending.violations()).isEmpty();
+        assertThat(ending.paths()).hasSize(isDeleted ? 1 : 2);
+    }
 }

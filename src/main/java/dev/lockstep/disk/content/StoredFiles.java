@@ -322,8 +322,8 @@ public final class StoredFiles {
     /// Marks a hard link created by [#linkUnverified] as verified, so that the file is not read again. Call this
     /// after the digest has been checked and the file's other hard link has been removed.
     public void markVerified(Digest digest, Stamp displaced) throws IOException {
-        Stamp linked = state.stat(historyPath(digest));
-        if (linked != null && linked.isSameInode(displaced)) {
+        Stamp linked = statDisplaced(digest, displaced);
+        if (linked != null) {
             remember(digest, takeOver(historyPath(digest), linked));
         }
     }
@@ -331,11 +331,31 @@ public final class StoredFiles {
     /// Removes the hard link created by [#linkUnverified], for a file that turned out not to match the digest.
     /// The content is then reported as lost, because peers may have relied on this node's copy.
     public void unlinkUnverified(Digest digest, Stamp displaced) throws IOException {
-        Stamp linked = state.stat(historyPath(digest));
-        if (linked != null && linked.isSameInode(displaced)) {
+        if (statDisplaced(digest, displaced) != null) {
             state.unlinkIfThere(historyPath(digest));
             lost.add(digest);
         }
+    }
+
+    /// Returns the stat data of a history file, or null unless it is the same inode as `displaced`.
+    public @Nullable Stamp statDisplaced(Digest digest, Stamp displaced) throws IOException {
+        Stamp linked = state.stat(historyPath(digest));
+        return linked != null && linked.isSameInode(displaced) ? linked : null;
+    }
+
+    /// Gives a history file its former owner and its name in the staging directory again, so that the file can
+    /// return to the folder.
+    ///
+    /// @param now the current stat data of the history file
+    /// @param before the stat data that the file had before [#takeOver]
+    public void linkBack(Digest digest, RelativePath displaced, Stamp now, Stamp before) throws IOException {
+        RelativePath path = historyPath(digest);
+        // The owner comes first. After a crash, a user's bytes must not reach the folder as a file of root.
+        if (!now.ownedBy(before.owner(), before.group()).equals(now)
+                && !state.rights(path, now).chown(before.owner(), before.group())) {
+            throw new IOException("cannot restore the owner of " + path);
+        }
+        state.link(path, state, displaced);
     }
 
     /// Gives a history file to the node's user and group if that is permitted, so that the file does not count

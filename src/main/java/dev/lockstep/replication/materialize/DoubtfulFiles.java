@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /// Such a file is added to the history immediately. The file also stays in the staging directory until it is
 /// known to be unchanged, or until a minute has passed. If the file turns out to have changed, it is moved back
 /// into the folder and becomes a conflict copy. If the node is killed, it finds the file in the staging directory
-/// at its next start.
+/// at its next start. After the minute, [LateWrites] watches the file in the history.
 ///
 /// A file that could not be copied to the history is watched too, until a later attempt succeeds.
 ///
@@ -59,6 +59,7 @@ public final class DoubtfulFiles {
     private final Background background;
     private final LongSupplier clock;
     private final Consumer<RelativePath> compare;
+    private final LateWrites late;
     private final Deque<Watched> unread = new ArrayDeque<>();
     /// The unchanged files that are due for another attempt to copy them to the history.
     private final Deque<Watched> uncopied = new ArrayDeque<>();
@@ -99,6 +100,7 @@ public final class DoubtfulFiles {
         this.background = background;
         this.clock = clock;
         this.compare = compare;
+        this.late = new LateWrites(takenOut.contents().files(), this::readAgain);
     }
 
     DisplacedFiles takenOut() {
@@ -140,6 +142,7 @@ public final class DoubtfulFiles {
             for (int left = watched.size(); left > 0; left--) {
                 compare(watched.removeFirst(), false);
             }
+            late.checkSome();
         }
     }
 
@@ -156,13 +159,23 @@ public final class DoubtfulFiles {
                 unread.addFirst(one);
             }
         }
+        late.checkAll();
         readNext();
         return CompletableFuture.allOf(awaited.values().toArray(CompletableFuture<?>[]::new));
     }
 
     /// Returns the nanoseconds until [#step] has work to do, or [Long#MAX_VALUE] if no file is watched.
     public long restNanos() {
-        return watched.isEmpty() ? Long.MAX_VALUE : Math.clamp(nextNanos - clock.getAsLong(), 0, EVERY_NANOS);
+        return watched.isEmpty() && late.isEmpty()
+                ? Long.MAX_VALUE
+                : Math.clamp(nextNanos - clock.getAsLong(), 0, EVERY_NANOS);
+    }
+
+    /// Takes over a file that a program has written to while it was only in the history.
+    private void readAgain(Displaced displaced, Stamp stamp) {
+        awaited.putIfAbsent(displaced, new CompletableFuture<>());
+        unread.addLast(new Watched(displaced, stamp, true, true, clock.getAsLong() + WATCHED_NANOS));
+        readNext();
     }
 
     private void readNext() {
@@ -261,6 +274,9 @@ public final class DoubtfulFiles {
             } else {
                 displaced.file().root().unlink(displaced.file().path());
                 takenOut.contents().files().markVerified(displaced.content().digest(), one.stamp());
+                if (!lease.isCertain() && displaced.file().directory().equals(takenOut.beside())) {
+                    late.watch(displaced, one.stamp());
+                }
             }
         } catch (IOException failed) {
             warn(displaced, failed);
