@@ -1624,7 +1624,7 @@ components:
       properties:
         name: {type: string}
         type: {type: string, enum: [file, symlink, directory]}
-        size: {type: [integer, 'null'], description: 'The size in bytes. For a directory, the total size of all files below it, or null if there are too many files to count'}
+        size: {type: [integer, 'null'], description: 'The size in bytes. For a directory, the total size of all files below it, or null if there are too many files to count. For a guest, the totals leave out the directories that the guest may not list, and are null for such a directory'}
         files: {type: [integer, 'null'], description: The number of files below a directory}
         revision: {type: string}
         mode: {type: string, description: The permissions in octal}
