@@ -5,6 +5,7 @@ import dev.lockstep.disk.folder.metadata.FreeSpace;
 import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
@@ -52,7 +53,7 @@ public final class DiskReserve {
     private final IntSupplier folders;
     private final Lock lock = new ReentrantLock();
     private volatile Size size = new Size(0, 0);
-    private volatile int held;
+    private final AtomicInteger held = new AtomicInteger();
     private volatile boolean isShort;
     private volatile boolean isPaused;
     private boolean isWarned;
@@ -127,7 +128,7 @@ public final class DiskReserve {
             wasFalling = hasFallen(free);
             Size wanted = sizeOn(free);
             if (!size.isNear(wanted)) {
-                held = 0;
+                held.set(0);
                 pieces.removeAll();
                 size = wanted;
             }
@@ -172,7 +173,7 @@ public final class DiskReserve {
 
     /// Returns the disk space that the reserve holds now.
     public long bytes() {
-        return held * size.pieceBytes();
+        return held.get() * size.pieceBytes();
     }
 
     /// Returns whether the reserve was needed, and the disk has had little free space ever since.
@@ -188,7 +189,7 @@ public final class DiskReserve {
     private boolean makeRoom(long bytes) throws IOException {
         FreeSpace free = pieces.freeSpace();
         long margin = marginBytes(free);
-        long releasableBytes = Math.max(0, held - size.kept()) * size.pieceBytes();
+        long releasableBytes = Math.max(0, held.get() - size.kept()) * size.pieceBytes();
         // A snapshot that cannot fit must not use up the reserve.
         long wanted = bytes + margin / 2 <= free.writableBytes() + releasableBytes ? bytes : 0;
         if (!wasFalling && !hasFallen(free)) {
@@ -210,14 +211,14 @@ public final class DiskReserve {
 
     /// @param kept the number of pieces that must remain
     private void release(long count, int kept) throws IOException {
-        if (count <= 0 || held <= kept) {
+        if (count <= 0 || held.get() <= kept) {
             return;
         }
         markShort();
         long beforeBytes = pieces.freeSpace().writableBytes();
-        for (long left = count; left > 0 && held > kept; left--) {
-            pieces.remove(held - 1);
-            held--;
+        for (long left = count; left > 0 && held.get() > kept; left--) {
+            pieces.remove(held.get() - 1);
+            held.decrementAndGet();
         }
         if (pieces.freeSpace().writableBytes() <= beforeBytes) {
             pieces.sync();
@@ -226,11 +227,11 @@ public final class DiskReserve {
 
     private void refill() throws IOException {
         FreeSpace free = pieces.freeSpace();
-        while (held < size.count() && hasRoomForPiece(free) && tryToAllocate()) {
-            held++;
+        while (held.get() < size.count() && hasRoomForPiece(free) && tryToAllocate()) {
+            held.incrementAndGet();
             free = pieces.freeSpace();
         }
-        if (held < size.count()) {
+        if (held.get() < size.count()) {
             markShort();
         } else if (isShort && free.availableBytes() >= 2 * size.bytes() + 2 * marginBytes(free)) {
             isShort = false;
@@ -241,14 +242,14 @@ public final class DiskReserve {
     /// The last quarter comes back as soon as the margin is free. The other pieces leave a second margin, so that
     /// they are not released and taken back all the time.
     private boolean hasRoomForPiece(FreeSpace free) {
-        int margins = held < size.kept() ? 1 : 2;
+        int margins = held.get() < size.kept() ? 1 : 2;
         return free.availableBytes() >= size.pieceBytes() + margins * marginBytes(free)
                 && free.usableInodes() > margins * MARGIN_INODES;
     }
 
     private boolean tryToAllocate() throws IOException {
         try {
-            pieces.allocate(held, size.pieceBytes());
+            pieces.allocate(held.get(), size.pieceBytes());
             return true;
         } catch (FolderException refused) {
             refused.rethrowUnless(Errno.NO_SPACE);
