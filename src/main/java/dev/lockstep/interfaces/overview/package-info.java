@@ -2,7 +2,7 @@
 /// members and the commits. The outputs are the findings on the health of the cluster, a status line for each
 /// member, and the events for the dashboard.
 ///
-/// May use `catalog`, `catalog.records`, `consensus`,  `members`, `node`,  `node.status`,
+/// May use `catalog`, `catalog.records`, `consensus`, `folder.metadata`, `members`, `node`, `node.status`,
 /// `owners`, `verify` and `wire`.
 @NullMarked
 package dev.lockstep.interfaces.overview;
