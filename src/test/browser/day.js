@@ -342,7 +342,9 @@ function outside(name, bytes) {
 async function uploads() {
     await task('200 dropped files are uploaded, and can be undone together from the Activity screen', async () => {
         const paths = Array.from({ length: 200 }, (_, i) => outside(`scan ${i}.jpg`, randomBytes(20_000)));
-        write({ 'scans/first': '' });
+        // Another user has made the directory, so that it does not share a row with the uploads.
+        const prepare = 'mkdir "$1.d" && mv "$1" "$1.d" && { [ "$(id -u)" != 0 ] || chown -R nobody "$1.d"; } && mv "$1.d" "$2"';
+        execFileSync('sh', ['-c', prepare, 'sh', outside('first', ''), inFolder('scans')]);
         sync();
         const page = await visit('files/scans/');
         const started = Date.now();
