@@ -14,6 +14,7 @@ import dev.lockstep.disk.owners.Precedent;
 import dev.lockstep.replication.materialize.Materializer;
 import dev.lockstep.replication.materialize.StepResult;
 import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.replica.core.Backlog;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.scan.observed.Observation;
@@ -43,6 +44,7 @@ final class OwnerRepairs implements TurnTaker {
     private static final int REFUSALS_MAX = 1000;
 
     private final Catalog catalog;
+    private final Backlog backlog;
     private final ObservedFolder disk;
     private final FolderIndex index;
     private final Observation observation;
@@ -52,6 +54,9 @@ final class OwnerRepairs implements TurnTaker {
     private final BooleanSupplier isUndoing;
     /// The corrections that had no effect, because the node or the file system cannot make them.
     private final Set<Attempt> refusals = new HashSet<>();
+
+    /// Whether the index was empty when the node started, so that no older release has written its records.
+    private final boolean wasEmpty;
 
     private @Nullable IndexWalk walk;
     private boolean isDue;
@@ -91,6 +96,7 @@ final class OwnerRepairs implements TurnTaker {
     /// @param isUndoing whether this node reverts its local changes instead of proposing them
     OwnerRepairs(FolderTrees trees, Materializer materializer, BooleanSupplier isReady, BooleanSupplier isUndoing) {
         this.catalog = trees.catalog();
+        this.backlog = trees.backlog();
         this.disk = trees.disk();
         this.index = trees.index();
         this.observation = trees.observation();
@@ -99,6 +105,7 @@ final class OwnerRepairs implements TurnTaker {
         this.isReady = isReady;
         this.isUndoing = isUndoing;
         this.isRepaired = index.areOwnersRepaired();
+        this.wasEmpty = index.entries() == 0;
         this.isDue = !isRepaired;
         this.hadLongLists = owners.hasLongLists();
     }
@@ -125,7 +132,7 @@ final class OwnerRepairs implements TurnTaker {
             return null;
         }
         owners.unset().beginReview();
-        return new IndexWalk(new Corrections(owners, !isRepaired), nowNanos);
+        return new IndexWalk(new Corrections(owners, !isRepaired && !wasEmpty), nowNanos);
     }
 
     private void advance(IndexWalk current, long nowNanos) {
@@ -172,6 +179,7 @@ final class OwnerRepairs implements TurnTaker {
         } else if (!completed.equals(agreed)) {
             // From here on, the difference is proposed like any local change.
             observation.see(item.with(completed));
+            backlog.requestPlan();
             current.hasSkipped = true;
         } else {
             give(current, record, item, precedent.orElseThrow());

@@ -26,12 +26,13 @@ final class OwnerUpgradeTest {
     @TempDir
     private Path home;
 
+    private final TestAccounts accounts = new TestAccounts().add("web", WEB);
     private OwnedFolder folder;
     private SoloFolder solo;
 
     @BeforeEach
     void found() throws IOException {
-        folder = new OwnedFolder(home, new TestAccounts().add("web", WEB).forBoth());
+        folder = new OwnedFolder(home, accounts.forBoth());
         solo = folder.solo;
         solo.start();
         folder.peerMakes("site/", 0755, "web", "web");
@@ -61,6 +62,24 @@ final class OwnerUpgradeTest {
                 .map(name -> folder.agreed("site/" + name))
                 .containsExactly("600 root:root", "640 root:web", "700 root:root", "644 :", "600 web:");
         folder.assertNothingIsProposed();
+    }
+
+    /// The new account only starts the repair, at a time when nothing else causes a plan.
+    @Test
+    void repairIsProposedInAnIdleFolder() throws Exception {
+        folder.peerMakes("listed", 0600, "web", "web");
+        folder.peerMakes("diary", 0600, "alice", "alice");
+        folder.awaitCorrections();
+        leave("listed", 0640, WEB, WEB, "u::rw,u:3000:r,g::-,m::r,o::-");
+        accounts.add("alice", 2001);
+        solo.until(() -> folder.agreed("listed").contains("u:+3000:r"));
+    }
+
+    @Test
+    void newNodeHasNothingToRepair() throws Exception {
+        folder.peerMakes("created-through-the-api/", 0700, "", "");
+        folder.assertNothingIsProposed();
+        assertThat(folder.agreed("created-through-the-api")).isEqualTo("700 :");
     }
 
     @Test
@@ -164,8 +183,12 @@ final class OwnerUpgradeTest {
         solo.index.put(requireNonNull(solo.recorded(path)).seen(folder.stamp(path), true));
     }
 
-    private void upgrade() throws IOException {
+    private void forgetRepair() {
         solo.records.write(List.of(new IndexStore.Write(new byte[] {'r'}, null)));
+    }
+
+    private void upgrade() throws IOException {
+        forgetRepair();
         solo.start();
         folder.awaitCorrections();
     }
