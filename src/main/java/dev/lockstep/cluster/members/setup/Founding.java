@@ -43,7 +43,8 @@ import java.util.stream.Collectors;
 /// A node may accept a replacement record until the node is a member. A member refuses any new record. A second
 /// cluster can therefore never be founded, because its record would need the consent of every listed node.
 public final class Founding {
-    private static final Duration CALL_TIMEOUT = Duration.ofMillis(800);
+    /// Long enough for the first call of a process on a busy machine. A node that has a state asks only once.
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final long PAUSE_MILLIS = 100;
 
     private final NodeHome home;
