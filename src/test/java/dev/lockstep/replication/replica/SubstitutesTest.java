@@ -132,6 +132,27 @@ final class SubstitutesTest {
     }
 
     @Test
+    void copyOfTheFolderOnAnotherDiskChangesNoOwner() throws Exception {
+        solo.start();
+        folder.peerMakes("home/", 0755, "", "");
+        folder.peerMakes("home/page", 0644, "", "");
+        folder.peerMakes("home/diary", 0600, "alice", "alice");
+        solo.stop();
+        Files.move(folder.at("home"), home.resolve("old"));
+        assertThat(new ProcessBuilder(
+                                "cp",
+                                "-a",
+                                home.resolve("old").toString(),
+                                folder.at("home").toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        solo.start();
+        assertThat(folder.agreed("home/page")).isEqualTo("644 :");
+        assertThat(folder.agreed("home/diary")).isEqualTo("600 alice:alice");
+    }
+
+    @Test
     void renamedAccountKeepsItsFilesUntilTheirRightsChange() throws Exception {
         accounts.add("alice", ALICE);
         solo.start();

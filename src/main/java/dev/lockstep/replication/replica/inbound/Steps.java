@@ -1,6 +1,7 @@
 package dev.lockstep.replication.replica.inbound;
 
 import dev.lockstep.base.failure.ErrorCode;
+import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
@@ -9,6 +10,7 @@ import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.materialize.Materializer;
 import dev.lockstep.replication.materialize.NewEntries;
 import dev.lockstep.replication.materialize.RemovedTrees;
@@ -52,6 +54,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
 
     private final FolderIndex index;
     private final Observation observation;
+    private final Owners owners;
     private final Backlog backlog;
     private final AgreedPaths agreed;
     private final Materializer materializer;
@@ -81,6 +84,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
             Shortcuts shortcuts) {
         this.index = trees.index();
         this.observation = trees.observation();
+        this.owners = trees.disk().owners();
         this.backlog = trees.backlog();
         this.agreed = trees.agreed();
         this.materializer = materializer;
@@ -455,13 +459,26 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
                 // The new files in the directory may have become edits.
                 backlog.outgoing().park(Map.of());
             }
+            boolean wasNew = index.record(record.inode()) == null;
             index.replace(instead, record);
+            if (now != null && wasNew) {
+                compareOwners(now, record);
+            }
             observation.refresh(instead);
             backlog.outgoing().changed(instead);
         }
         observation.refresh(record.inode());
         backlog.outgoing().changed(record.inode());
         return true;
+    }
+
+    /// The scan had no record for an entry in a replaced directory, as after the folder was copied to another disk.
+    /// It has therefore taken the local owner for the replicated one, although that may be a substitute.
+    private void compareOwners(Item item, IndexRecord replaced) {
+        Attributes attributes = owners.attributesOf(item.stamp(), replaced.attributes(), replaced.stamp());
+        if (!attributes.equals(item.attributes())) {
+            observation.see(item.with(attributes));
+        }
     }
 
     private void missBelow(Inode directory) {
