@@ -38,6 +38,9 @@ final class StoredDataIT {
     private static final String DATABASE = "app.db";
     /// These fields describe the cluster at the time of the request, and not the stored record.
     private static final Set<String> MOMENTARY = Set.of("heldBy", "current");
+    /// The fields that the repair of an owner changes.
+    private static final Set<String> REPAIRED = Set.of("owner", "group", "changed");
+
     private static final Duration SOON = Duration.ofMinutes(1);
 
     /// Returns the names of the archives that `scripts/build/stored_data.py` has made.
@@ -200,12 +203,21 @@ final class StoredDataIT {
                 reported.valueStream().toList());
     }
 
+    /// Whether the upgrade has already given the archive's one private file to root, who created it.
+    private static boolean isRepaired(JsonNode actual, JsonNode reported) {
+        return reported.path("mode").asString().equals("0640")
+                && reported.path("owner").asString().isEmpty()
+                && actual.path("owner").asString().equals("root")
+                && actual.path("group").asString().equals("root");
+    }
+
     /// Compares only the fields that the earlier build reported, because later builds may add fields.
     private static void requireRecords(String what, List<JsonNode> actual, List<JsonNode> reported) {
         assertThat(actual).as(what).isNotEmpty().hasSameSizeAs(reported);
         for (int i = 0; i < actual.size(); i++) {
+            boolean isRepaired = isRepaired(actual.get(i), reported.get(i));
             for (Map.Entry<String, JsonNode> field : reported.get(i).properties()) {
-                if (!MOMENTARY.contains(field.getKey())) {
+                if (!MOMENTARY.contains(field.getKey()) && !(isRepaired && REPAIRED.contains(field.getKey()))) {
                     assertThat((Object) actual.get(i).get(field.getKey()))
                             .as("%s: %s of %s", what, field.getKey(), reported.get(i))
                             .isEqualTo(field.getValue());
