@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Starts the current build on the folders and state directories that earlier builds have written. The archives are
 /// in `src/test/resources/builds`, so no earlier build is compiled or run.
@@ -38,8 +39,8 @@ final class StoredDataIT {
     private static final String DATABASE = "app.db";
     /// These fields describe the cluster at the time of the request, and not the stored record.
     private static final Set<String> MOMENTARY = Set.of("heldBy", "current");
-    /// The fields that the repair of an owner changes.
-    private static final Set<String> REPAIRED = Set.of("owner", "group", "changed");
+    /// Root has created these files with the mode 0640, so the upgrade gives them to root.
+    private static final List<String> PRIVATE_FILES = List.of("before/large.bin", "after/large.bin");
 
     private static final Duration SOON = Duration.ofMinutes(1);
 
@@ -65,13 +66,15 @@ final class StoredDataIT {
             Shell.in(cluster.node(3).state(), "ls raft/*/sm/snapshot.* && rm -r catalog");
             startAtNewAddresses(cluster);
 
+            cluster.awaitNewestFormat();
+            awaitRepairOfOwners(cluster.node(1), reported);
+
             for (Node node : cluster.nodes()) {
                 awaitPlaced(node);
                 assertThat(ordinaryFiles(node)).as(node.id()).isEqualTo(files);
                 requireReportedRecords(node, reported);
                 requireReportedContents(node, reported);
             }
-            cluster.awaitNewestFormat();
             requireDatabaseInUse(cluster, reported);
 
             Files.writeString(cluster.node(2).folder().resolve("before/edited.txt"), "third");
@@ -170,11 +173,7 @@ final class StoredDataIT {
         Predicate<JsonNode> isOrdinary = entry -> !entry.get("path").asString().startsWith(DATABASE);
         requireRecords(
                 node.id() + ", entries",
-                get(node, "/v1/entries")
-                        .lines()
-                        .map(JsonMapper.shared()::readTree)
-                        .filter(isOrdinary)
-                        .toList(),
+                entries(node).stream().filter(isOrdinary).toList(),
                 reported.get("entries").valueStream().filter(isOrdinary).toList());
         requireRecords(
                 node.id() + ", conflicts",
@@ -203,21 +202,47 @@ final class StoredDataIT {
                 reported.valueStream().toList());
     }
 
-    /// Whether the upgrade has already given the archive's one private file to root, who created it.
-    private static boolean isRepaired(JsonNode actual, JsonNode reported) {
-        return reported.path("mode").asString().equals("0640")
-                && reported.path("owner").asString().isEmpty()
-                && actual.path("owner").asString().equals("root")
-                && actual.path("group").asString().equals("root");
+    /// Waits until root owns its private files in the catalog, and notes that in the reported entries. Another user
+    /// who unpacks the archive owns the files, so there is nothing to repair.
+    private static void awaitRepairOfOwners(Node node, JsonNode reported) throws Exception {
+        for (String path : PRIVATE_FILES) {
+            if (!Files.getOwner(node.folder().resolve(path)).getName().equals("root")) {
+                continue;
+            }
+            Await.untilAsserted(
+                    "root owns " + path,
+                    SOON,
+                    () -> assertThat(entryAt(path, entries(node)).get("owner").asString())
+                            .isEqualTo("root"));
+            entryAt(path, reported.get("entries").valueStream().toList())
+                    .put("owner", "root")
+                    .put("group", "root")
+                    .set("changed", entryAt(path, entries(node)).get("changed"));
+        }
+    }
+
+    private static ObjectNode entryAt(String path, List<JsonNode> entries) {
+        return entries.stream()
+                .filter(entry -> entry.get("path").asString().equals(path))
+                .findFirst()
+                .orElseThrow()
+                .asObject();
+    }
+
+    private static List<JsonNode> entries(Node node) throws Exception {
+        return get(node, "/v1/entries")
+                .lines()
+                .map(JsonMapper.shared()::readTree)
+                .toList();
     }
 
     /// Compares only the fields that the earlier build reported, because later builds may add fields.
     private static void requireRecords(String what, List<JsonNode> actual, List<JsonNode> reported) {
         assertThat(actual).as(what).isNotEmpty().hasSameSizeAs(reported);
         for (int i = 0; i < actual.size(); i++) {
-            boolean isRepaired = isRepaired(actual.get(i), reported.get(i));
+
             for (Map.Entry<String, JsonNode> field : reported.get(i).properties()) {
-                if (!MOMENTARY.contains(field.getKey()) && !(isRepaired && REPAIRED.contains(field.getKey()))) {
+                if (!MOMENTARY.contains(field.getKey())) {
                     assertThat((Object) actual.get(i).get(field.getKey()))
                             .as("%s: %s of %s", what, field.getKey(), reported.get(i))
                             .isEqualTo(field.getValue());
