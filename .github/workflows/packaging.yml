@@ -20,7 +20,7 @@ on:
       - src/dist/**
       - src/main/java/dev/lockstep/interfaces/cli/server/**
       - src/main/launch/**
-      - src/test/java/dev/lockstep/release/**
+      - src/test/java/dev/lockstep/acceptance/**
   workflow_call:
   workflow_dispatch:
 

@@ -47,7 +47,7 @@ make_copy() {
 run_tests() {
   local goals=(surefire:test "-Dtest=$(header "$2" Test)" -Dsurefire.skipAfterFailureCount=1)
   if [ -z "$(header "$2" Test)" ]; then
-    goals=(failsafe:integration-test failsafe:verify "-Dit.test=$(header "$2" IT)" -Dfailsafe.skipAfterFailureCount=1)
+    goals=(failsafe:integration-test failsafe:verify "-Dit.test=$(header "$2" IT)" -Dit.excluded= -Dfailsafe.skipAfterFailureCount=1)
   fi
   (cd "$1" && mvn -B -ntp "${goals[@]}" -Dlockstep.effort=all ${3:+"$3"}) >>"$1/log" 2>&1
 }

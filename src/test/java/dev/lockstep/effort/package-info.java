@@ -1,4 +1,4 @@
-/// Determines how many rounds the tests run, depending on the level of the test run.
+/// Determines which long tests run, and with how many rounds, depending on the level of the test run.
 @NullMarked
 package dev.lockstep.effort;
 

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.BeforeRelease;
 import dev.lockstep.effort.Effort;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 ///   state directory of node3 are on a second file system of the same type.
 /// - On btrfs and XFS, a rename cannot move a file into a subvolume or a quota project directory. The folder of
 ///   node1 and the directory `part` of node3 are directories of this kind. The test calls them "parts".
+@BeforeRelease
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @SuppressWarnings("NullAway.Init") // each test creates its cluster
 final class FileSystemsIT {

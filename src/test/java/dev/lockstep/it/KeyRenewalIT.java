@@ -3,6 +3,7 @@ package dev.lockstep.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.effort.BeforeRelease;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tests `lockstep renew-key` on a growing cluster, including a kill between the steps of a renewal.
+@BeforeRelease
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 final class KeyRenewalIT {
     private static final Duration SOON = Duration.ofMinutes(2);

@@ -2,6 +2,7 @@ package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.effort.BeforeRelease;
 import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests `lockstep up` on servers that share only a network and a secret.
+@BeforeRelease
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class UpIT {
     private static final Duration SOON = Duration.ofMinutes(3);

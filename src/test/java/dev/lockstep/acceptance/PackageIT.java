@@ -1,8 +1,8 @@
-package dev.lockstep.release;
+package dev.lockstep.acceptance;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.lockstep.acceptance.Scripts;
+import dev.lockstep.effort.BeforeRelease;
 import dev.lockstep.it.Shell;
 import java.nio.file.Files;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +13,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 /// Starts with a checkout that has never been built, builds the packages, and installs them on servers.
+@BeforeRelease
 @Timeout(value = Scripts.MINUTES_MAX, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class) // later tests use what earlier tests have built
 final class PackageIT {
