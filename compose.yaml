@@ -5,8 +5,6 @@ x-node: &node
   command: up --with node1,node2,node3 --secret-file /run/secrets/lockstep --owners numbers
   secrets: [lockstep]
   restart: unless-stopped
-  # The node needs CAP_LEASE to ask the kernel whether a program has a file open.
-  cap_add: [LEASE]
   # The node needs time for its final sync. If it is killed earlier, it assumes a power loss after the next
   # reboot.
   stop_grace_period: 90s

@@ -277,7 +277,7 @@ def place_is_removed_after_the_program_was_purged():
 def main():
     if sys.argv[1:] != ["apart"]:
         os.execvp("unshare", ["unshare", "--mount", "--propagation", "private", sys.argv[0], "apart"])
-    with running("setpriv", "--bounding-set=-lease") as home:
+    with running("setpriv", "--bounding-set=-lease,-setuid") as home:
         sh(f"mkdir upper work; mount -t overlay -o lowerdir=/etc,upperdir={home}/upper,workdir={home}/work overlay /etc")
         try:
             run_all(node_without_leases_says_so, preview_of_a_join_counts_ignored_files_apart, new_server_is_offered_the_places,

@@ -149,8 +149,8 @@ final class LateWriterIT {
         area.assertContent("f.log", "replaced\n");
     }
 
-    /// The node runs without the capabilities CAP_LEASE and CAP_SYS_PTRACE, as is the default in a container. The
-    /// node therefore cannot detect that another user's file is open.
+    /// The node runs without the capabilities CAP_LEASE, CAP_SETUID and CAP_SYS_PTRACE. The node therefore cannot
+    /// detect that another user's file is open.
     @Test
     void writesAreKeptWithoutFileLeasesIfAnOpenFileIsReplaced() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can give files away");
@@ -160,7 +160,7 @@ final class LateWriterIT {
         cluster.awaitSame(SOON);
         Node second = cluster.node(2);
         second.term();
-        second.startUnder(List.of("setpriv", "--bounding-set=-lease,-sys_ptrace"));
+        second.startUnder(List.of("setpriv", "--bounding-set=-lease,-setuid,-sys_ptrace"));
         cluster.awaitReady();
         try (Appender program = new Appender(area.on(second).resolve("f.log"))) {
             area.write(cluster.node(1), "f.log", "replaced\n");

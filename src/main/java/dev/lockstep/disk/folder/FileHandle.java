@@ -73,7 +73,7 @@ public interface FileHandle extends EntryPermissions, AutoCloseable {
     /// for writing during the check has to wait for the release. If the kernel does not grant a lease, this
     /// method searches the open files of all processes instead, which takes milliseconds.
     ///
-    /// @throws FolderException [Errno#PERMISSION] for a file of another user; [Errno#UNSUPPORTED] if leases are
+    /// @throws FolderException [Errno#PERMISSION] if the lease is not allowed; [Errno#UNSUPPORTED] if leases are
     ///     not available and some processes cannot be searched
     /// @throws IllegalStateException if this handle itself is open for writing
     boolean hasOpenWriters() throws FolderException;

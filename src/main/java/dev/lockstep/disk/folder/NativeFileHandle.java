@@ -25,7 +25,6 @@ final class NativeFileHandle implements FileHandle {
     private static final long COPY_BYTES_MAX = 64L << 20;
 
     private static final String LEASING = "manage the kernel lease on";
-    private static final int SET_LEASE = 1024;
     private static final int GET_LEASE = 1025;
     private static final int WRITE = 2;
     private static final int WRITE_AND_WAIT = 7;
@@ -326,7 +325,7 @@ final class NativeFileHandle implements FileHandle {
     public boolean hasOpenWriters() throws FolderException {
         boolean hasWriters = !tryToHoldOffWriters();
         if (isLeased) {
-            NativeFolderRoot.require(descriptor.call(SystemCall.FCNTL, SET_LEASE, LEASE_NONE, 0), LEASING, path);
+            NativeFolderRoot.require(FileLeases.set(descriptor, LEASE_NONE), LEASING, path);
             isLeased = false;
         }
         return hasWriters;
@@ -370,12 +369,12 @@ final class NativeFileHandle implements FileHandle {
         if (isWriting) {
             throw new IllegalStateException("cannot take a lease on a handle that is open for writing: " + path);
         }
-        return isGranted(descriptor.call(SystemCall.FCNTL, SET_LEASE, LEASE_READ, 0), LEASING);
+        return isGranted(FileLeases.set(descriptor, LEASE_READ), LEASING);
     }
 
     @Override
     public boolean tryToHoldOffAll() throws FolderException {
-        long result = descriptor.call(SystemCall.FCNTL, SET_LEASE, LEASE_WRITE, 0);
+        long result = FileLeases.set(descriptor, LEASE_WRITE);
         boolean isRefused =
                 result < 0 && Set.of(Errno.PERMISSION, Errno.UNSUPPORTED).contains(Errno.of((int) -result));
         return isRefused || isGranted(result, LEASING);

@@ -13,10 +13,12 @@ import java.util.stream.Stream;
 /// writing.
 ///
 /// The kernel grants a lease to the owner of the file, and to a process with `CAP_LEASE` in the initial user
-/// namespace. It grants no leases while `fs.leases-enable` is 0. See fcntl(2) and user_namespaces(7).
+/// namespace. With `CAP_SETUID`, the node takes the lease as the file's owner. The kernel grants no leases while
+/// `fs.leases-enable` is 0. See fcntl(2) and user_namespaces(7).
 public final class LeasePermission {
     private static final long CAP_CHOWN = 1L;
     private static final long CAP_DAC_OVERRIDE = 1L << 1;
+    private static final long CAP_SETUID = 1L << 7;
     private static final long CAP_LEASE = 1L << 28;
     private static final List<String> ALL_USERS = List.of("0", "0", "4294967295");
     private static final int FILE_SYSTEM_USER = 3;
@@ -48,7 +50,7 @@ public final class LeasePermission {
         long capabilities = Long.parseUnsignedLong(effective.getFirst(), 16);
         List<String> mapped = words("self/uid_map", "");
         boolean isInFirstNamespace = mapped.isEmpty() || mapped.equals(ALL_USERS);
-        if (isInFirstNamespace && (capabilities & CAP_LEASE) != 0) {
+        if ((capabilities & CAP_SETUID) != 0 || (isInFirstNamespace && (capabilities & CAP_LEASE) != 0)) {
             return Optional.empty();
         }
         boolean servesOthers = (capabilities & (CAP_CHOWN | CAP_DAC_OVERRIDE)) != 0;
@@ -59,8 +61,8 @@ public final class LeasePermission {
                 + (isInFirstNamespace
                         ? "the node needs CAP_LEASE for other users' files; start the node's container with --cap-add"
                                 + " LEASE, or set AmbientCapabilities=CAP_LEASE in the systemd unit"
-                        : "in a user namespace, CAP_LEASE does not apply to other users' files; run the node outside"
-                                + " the namespace, or start its container with --userns=host --cap-add LEASE"));
+                        : "in a user namespace, the node needs CAP_SETUID for other users' files; run the node as root,"
+                                + " and start its container with --cap-add SETUID"));
     }
 
     /// Finds the first line of a procfs file that starts with `prefix`, and returns the remaining words of that

@@ -23,8 +23,10 @@ final class LeasePermissionTest {
             the service,                 1000001b,    0 0 4294967295, 1, false, ''
             a user with own files,       0,           0 0 4294967295, 1, true,  ''
             a user with files of others, 0,           0 0 4294967295, 1, false, --cap-add LEASE
-            root in a container,         a80425fb,    0 0 4294967295, 1, true,  --cap-add LEASE
-            root in a user namespace,    1ffffffffff, 0 100000 65536, 1, true,  user namespace
+            root in a container,         a80425fb,    0 0 4294967295, 1, true,  ''
+            root without CAP_SETUID,     a804257b,    0 0 4294967295, 1, true,  --cap-add LEASE
+            root in a user namespace,    1ffffffffff, 0 100000 65536, 1, true,  ''
+            the same without CAP_SETUID, 1ffffffff7f, 0 100000 65536, 1, true,  --cap-add SETUID
             leases switched off,         1ffffffffff, 0 0 4294967295, 0, true,  fs.leases-enable=1
             """)
     void nodeWarnsOnlyIfItCannotTakeFileLeases(
