@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,6 +119,45 @@ final class MirrorIT {
         assertThat(Shell.in(copy, "cd .lockstep/kept; cat */edited */added; readlink */d")
                         .lines())
                 .containsExactly("mine", "added", "../outside");
+    }
+
+    @Test
+    void webServerOfTheMirrorsUserReachesNoStateEvenAfterAnUpgrade() throws Exception {
+        change("echo 1 > unlisted; echo theirs > edited");
+        // The option --state has the layout that version 1.2 had inside the copy.
+        Shell.in(home, "mkdir copy; echo first > copy/edited");
+        once(0, "--theirs", "--state=state");
+        Shell.in(home, "rm state/mirror-copy; mv state copy/.lockstep; echo second > copy/edited");
+        Object inode = Files.getAttribute(copy.resolve("unlisted"), "unix:ino");
+
+        once(0);
+        assertThat(servedBelow(copy.resolve(".lockstep"))).isEmpty();
+        assertThat(Files.getAttribute(copy.resolve("unlisted"), "unix:ino")).isEqualTo(inode);
+        assertThat(Shell.in(copy, "cat .lockstep/kept/*/edited").lines()).containsExactlyInAnyOrder("first", "second");
+
+        Shell.in(home, "mv copy/.lockstep state");
+        once(0, "--state=state");
+        Shell.in(home, "rm -r copy");
+        once(0);
+        assertThat(servedBelow(copy.resolve(".lockstep"))).isEmpty();
+    }
+
+    /// Returns the files with content that a visitor can list or guess, if the web server lists each directory that
+    /// has no index page.
+    private static List<Path> servedBelow(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            return Files.size(path) == 0 ? List.of() : List.of(path);
+        }
+        List<Path> served = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
+            for (Path entry : entries) {
+                boolean isGuessable = !String.valueOf(entry.getFileName()).matches(".*[0-9a-f]{32}");
+                if (isGuessable || !Files.exists(path.resolve("index.html"))) {
+                    served.addAll(servedBelow(entry));
+                }
+            }
+        }
+        return served;
     }
 
     @Test
@@ -335,6 +375,7 @@ final class MirrorIT {
         once(0);
         Shell.in(copy, """
                 set -e; chgrp -R root .; chmod -R g-s .; chmod 755 .
+                mv .lockstep/.state-*/* .lockstep; rmdir .lockstep/.state-*; rm .lockstep/index.html
                 rm -f .lockstep/mirror-mode*; printf 755 > .lockstep/mirror-mode
                 """);
         assertThat(modes("key")).containsExactly("640");

@@ -23,9 +23,15 @@ import org.jspecify.annotations.Nullable;
 /// @param folder the copy that applications read
 /// @param state the mirror's private directory
 /// @param excluded the paths that the mirror neither copies nor changes
-public record MirrorDisk(FolderRoot folder, FolderRoot state, IgnoredPaths excluded) {
+/// @param hidden present if the private directory is inside the copy
+public record MirrorDisk(FolderRoot folder, FolderRoot state, IgnoredPaths excluded, Optional<HiddenState> hidden) {
     /// Above this number of paths, syncing the whole file system is faster than syncing each path.
     private static final int SYNCED_SINGLY_MAX = 16;
+
+    /// Describes a mirror whose private directory is outside the copy.
+    public MirrorDisk(FolderRoot folder, FolderRoot state, IgnoredPaths excluded) {
+        this(folder, state, excluded, Optional.empty());
+    }
 
     /// Returns the stat data of an entry of the copy, or null if it does not exist or its name is invalid here.
     @Nullable
@@ -82,9 +88,13 @@ public record MirrorDisk(FolderRoot folder, FolderRoot state, IgnoredPaths exclu
 
     /// Creates a directory in the private directory, with its parents, unless it exists.
     void createPrivate(RelativePath directory) throws IOException {
-        if (state.stat(directory) == null) {
-            createPrivate(directory.parent());
-            state.mkdir(directory, 0700);
+        createPrivate(state, directory);
+    }
+
+    static void createPrivate(FolderRoot root, RelativePath directory) throws IOException {
+        if (root.stat(directory) == null) {
+            createPrivate(root, directory.parent());
+            root.mkdir(directory, 0700);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
+import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.disk.folder.Renames;
@@ -24,14 +25,17 @@ import org.jspecify.annotations.Nullable;
 /// Files are examined after they have left the copy, so a write just before the replacement is not missed.
 final class ReplacedFiles {
     static final RelativePath SWAP = RelativePath.of("swap");
+    static final RelativePath KEPT = RelativePath.of("kept");
 
-    private static final RelativePath KEPT = RelativePath.of("kept");
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH.mm.ss").withZone(ZoneOffset.UTC);
 
     private final MirrorDisk disk;
     private final MirrorState state;
     private final Instant now;
+    /// The directory that contains [#KEPT].
+    private final FolderRoot keeping;
+
     private @Nullable RelativePath directory;
     private RelativePath first = RelativePath.ROOT;
     private int count;
@@ -40,6 +44,7 @@ final class ReplacedFiles {
         this.disk = disk;
         this.state = state;
         this.now = now;
+        this.keeping = disk.hidden().map(HiddenState::top).orElse(disk.state());
     }
 
     /// Durably removes [#SWAP], and returns a message if it contained local changes.
@@ -58,7 +63,7 @@ final class ReplacedFiles {
         disk.state().syncfs();
         return Optional.of(
                 "warning: the local version of " + first + (count == 1 ? " was" : " and " + (count - 1) + " more were")
-                        + " moved to " + disk.state().location().resolve(directory.toString()));
+                        + " moved to " + keeping.location().resolve(directory.toString()));
     }
 
     /// @param path the path that the entry had in the copy
@@ -114,16 +119,19 @@ final class ReplacedFiles {
 
     private void keep(RelativePath stored, RelativePath path) throws IOException {
         RelativePath into = directory;
-        if (into == null || disk.state().stat(into.resolve(path)) != null) {
+        if (into == null || keeping.stat(into.resolve(path)) != null) {
             into = unusedDirectory();
         }
-        disk.createPrivate(into.resolve(path).parent());
+        MirrorDisk.createPrivate(keeping, into.resolve(path).parent());
         directory = into;
-        disk.state().rename(stored, disk.state(), into.resolve(path), RenameMode.REPLACE);
+        disk.state().rename(stored, keeping, into.resolve(path), RenameMode.REPLACE);
         first = count++ == 0 ? path : first;
     }
 
     private RelativePath unusedDirectory() throws IOException {
+        if (disk.hidden().isPresent()) {
+            return disk.hidden().get().newKeptDirectory(TIME.format(now));
+        }
         for (int number = 1; ; number++) {
             RelativePath unused = KEPT.child(Name.of(TIME.format(now) + (number == 1 ? "" : "-" + number)));
             if (disk.state().stat(unused) == null) {

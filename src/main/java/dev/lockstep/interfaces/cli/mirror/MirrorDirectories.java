@@ -11,6 +11,7 @@ import dev.lockstep.disk.ignore.IgnoredPaths;
 import dev.lockstep.disk.state.DirectoryLock;
 import dev.lockstep.disk.state.DurableFiles;
 import dev.lockstep.interfaces.cli.text.LogFormat;
+import dev.lockstep.interfaces.mirror.HiddenState;
 import dev.lockstep.interfaces.mirror.Mirror;
 import dev.lockstep.interfaces.mirror.MirrorDisk;
 import java.io.IOException;
@@ -19,8 +20,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,24 +79,35 @@ final class MirrorDirectories implements AutoCloseable {
         }
         requireUsable(directory, state, adopts, excluded);
         Files.createDirectories(state, PRIVATE);
-        MirrorDisk disk = new MirrorDisk(folder, NativeFolderRoot.open(state), excluded);
-        Stamp opened = Objects.requireNonNull(disk.state().stat(RelativePath.ROOT));
-        Stamp hidden = given == null ? folder.stat(FolderRoot.HIDDEN) : opened;
-        if (hidden == null || hidden.kind() != Kind.DIRECTORY || hidden.inode() != opened.inode()) {
+        FolderRoot top = NativeFolderRoot.open(state);
+        Stamp opened = Objects.requireNonNull(top.stat(RelativePath.ROOT));
+        Stamp named = given == null ? folder.stat(FolderRoot.HIDDEN) : opened;
+        if (named == null || named.kind() != Kind.DIRECTORY || named.inode() != opened.inode()) {
             throw new IOException(state + " is not a directory; remove it, or use --state");
         }
         if (!Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(state, "unix:dev"))) {
             throw new IllegalArgumentException("--state must be on the same file system as " + directory);
         }
         List<DirectoryLock> locks = List.of(lock(directory), lock(state));
+        // A `.lockstep` that was moved out of the copy keeps its layout.
+        MirrorDisk disk = given == null || HiddenState.findIn(top).isPresent()
+                ? withHiddenState(folder, top, excluded)
+                : new MirrorDisk(folder, top, excluded);
         if (given != null) {
-            requireSameCopy(directory, state);
+            requireSameCopy(directory, disk.state().location());
         }
-        CopyMode mode = new CopyMode(directory, state.resolve(CopyMode.FILE), LogFormat::tell);
+        CopyMode mode = new CopyMode(directory, disk.state().location().resolve(CopyMode.FILE), LogFormat::tell);
         if (isCreated) {
             mode.noteCreated();
         }
         return new MirrorDirectories(disk, mode, new CopyGroup(disk.state()), locks);
+    }
+
+    private static MirrorDisk withHiddenState(FolderRoot folder, FolderRoot top, IgnoredPaths excluded)
+            throws IOException {
+        HiddenState hidden = new HiddenState(top, new SecureRandom());
+        Path state = top.location().resolve(hidden.prepare().toString());
+        return new MirrorDisk(folder, NativeFolderRoot.open(state), excluded, Optional.of(hidden));
     }
 
     private static DirectoryLock lock(Path directory) throws IOException {
@@ -117,11 +131,11 @@ final class MirrorDirectories implements AutoCloseable {
 
     private static void requireUsable(Path directory, Path state, boolean adopts, IgnoredPaths excluded)
             throws IOException {
-        if (Mirror.hasState(state)) {
+        if (hasState(state)) {
             return;
         }
-        if (Files.isDirectory(state)
-                && hasEntries(state, IgnoreRules.parse(Bytes.utf8("*" + COPY + "*\n*" + CopyMode.FILE + "*")))) {
+        String ownNames = "*" + COPY + "*\n*" + CopyMode.FILE + "*\n" + HiddenState.OWN_NAMES;
+        if (Files.isDirectory(state) && hasEntries(state, IgnoreRules.parse(Bytes.utf8(ownNames)))) {
             throw new IOException(
                     state + " contains files, but not the state of a mirror; move it away, or use --state");
         }
@@ -129,6 +143,18 @@ final class MirrorDirectories implements AutoCloseable {
             throw new IOException(
                     directory
                             + " is not empty; add --theirs to make it equal to the server's directory, and to move differing files aside");
+        }
+    }
+
+    private static boolean hasState(Path state) throws IOException {
+        if (!Files.isDirectory(state)) {
+            return false;
+        }
+        try (FolderRoot top = NativeFolderRoot.open(state)) {
+            return Mirror.hasState(state)
+                    || HiddenState.findIn(top)
+                            .filter(name -> Mirror.hasState(state.resolve(name.toString())))
+                            .isPresent();
         }
     }
 
@@ -148,6 +174,7 @@ final class MirrorDirectories implements AutoCloseable {
     @Override
     public void close() {
         locks.forEach(DirectoryLock::close);
+        disk.hidden().map(HiddenState::top).ifPresent(FolderRoot::close);
         disk.state().close();
         disk.folder().close();
     }
