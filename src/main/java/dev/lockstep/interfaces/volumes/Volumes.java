@@ -212,6 +212,11 @@ public final class Volumes {
                 + (lines.size() > LINES_SHOWN ? "; and " + (lines.size() - LINES_SHOWN) + " more" : "");
     }
 
+    /// Returns whether a machine belongs to the cluster. The mounts of a removed machine remain in the records.
+    public boolean isMember(String machine) throws IOException {
+        return node.members().contains(machine);
+    }
+
     NodeApi node() {
         return node;
     }

@@ -33,7 +33,8 @@ final class Mounting {
     private static final String FILLING = "a container that starts on the empty volume";
     private static final Polling BACKOFF = Polling.backingOff(Duration.ofMillis(50), Duration.ofSeconds(1));
     /// A mount waits for the lock on an empty volume for at most a third of the mount's timeout, because the
-    /// machine that has the lock may have failed.
+    /// machine that has the lock may have failed. Once that machine has written a file, the mount waits until its
+    /// copy is complete, or fails.
     private static final int TURN_DIVISOR = 3;
 
     private final Volumes volumes;
@@ -56,7 +57,10 @@ final class Mounting {
     Path run() throws IOException, InterruptedException {
         Polling.Attempt<Path, IOException> attempt = () -> {
             awaitTurn();
-            return acquire(STARTING);
+            // This check comes first, because a copy that ends during `acquire` may have arrived only in part.
+            boolean wasBeingFilled = filler().isPresent();
+            Path directory = acquire(STARTING);
+            return wasBeingFilled && !isEmpty() && ownNode().isPresent() ? acquireOnceFilled() : directory;
         };
         return BACKOFF.atMost(patience).retry(attempt, failure -> !(failure instanceof VolumeRefused));
     }
@@ -64,10 +68,7 @@ final class Mounting {
     private void awaitTurn() throws IOException, InterruptedException {
         while (isEmpty() && mayWaitForTurn()) {
             var _ = acquire(FILLING);
-            Optional<String> self = volume().uses().stream()
-                    .filter(use -> use.id().equals(id))
-                    .map(Use::node)
-                    .findFirst();
+            Optional<String> self = ownNode();
             if (self.isEmpty()) {
                 // The volume was mounted without a quorum, which the option `staleStart` allows. Locking the
                 // empty volume requires a replicated write, so the mount continues without the lock.
@@ -83,6 +84,38 @@ final class Mounting {
             awaitEndOfFilling(hasPrecedence);
         }
         awaitEndOfFilling(use -> !use.id().equals(id));
+    }
+
+    /// Returns the name of this machine, or empty if this mount is not in the replicated record of the volume.
+    private Optional<String> ownNode() throws IOException {
+        return volume().uses().stream()
+                .filter(use -> use.id().equals(id))
+                .map(Use::node)
+                .findFirst();
+    }
+
+    private Path acquireOnceFilled() throws IOException, InterruptedException {
+        // This mount may have set its own bit, and two such mounts would wait for each other.
+        mounts.release(name, id);
+        mounts.reconcile();
+        Optional<String> filler = BACKOFF.atMost(patience.minus(elapsed())).poll(this::filler, Optional::isEmpty);
+        if (filler.isPresent()) {
+            throw new VolumeRefused(
+                    VolumeRefused.Reason.NOT_READY,
+                    filler.get() + " is still filling the volume " + name + " from an image: start the container"
+                            + " again later. If that machine is down, start it or remove it from the cluster");
+        }
+        return acquire(STARTING);
+    }
+
+    /// Returns the member on which another mount may be copying the files of an image into the volume.
+    private Optional<String> filler() throws IOException {
+        for (Use use : volume().uses()) {
+            if (use.user().equals(FILLING) && !use.id().equals(id) && volumes.isMember(use.node())) {
+                return Optional.of(use.node());
+            }
+        }
+        return Optional.empty();
     }
 
     private void awaitEndOfFilling(Predicate<Use> by) throws IOException, InterruptedException {

@@ -311,6 +311,32 @@ final class DockerPluginIT {
     }
 
     @Test
+    void containerDoesNotStartOnAPartialCopyOfTheImage() throws IOException {
+        web1.call("Create", "large");
+        web1.call("Mount", "large", "a");
+        Files.writeString(directory("large").resolve("first"), "text");
+        web2.start(Duration.ofSeconds(2));
+
+        assertThat(web2.refusal("Mount", "large")).contains("web1 is still filling the volume large");
+
+        web1.call("Unmount", "large", "a");
+        web2.start(VolumeDriver.MOUNT_PATIENCE);
+        web2.call("Mount", "large", "b");
+        awaitUses("large", "a starting container on web2");
+    }
+
+    @Test
+    void unfinishedCopyOfARemovedMachineDoesNotBlockTheVolume(@TempDir Path home) throws IOException {
+        web1.call("Create", "orphan");
+        // The node reports only web1 and web2 as members.
+        try (DockerHost removed = new DockerHost("web3", home, folder, api)) {
+            removed.call("Mount", "orphan", "a");
+        }
+        Files.writeString(directory("orphan").resolve("first"), "text");
+        web2.call("Mount", "orphan", "b");
+    }
+
+    @Test
     void pluginReplacesAnExistingSocketFileOnlyIfItIsStale() throws IOException {
         try (DockerPlugin second = web1.another(Duration.ZERO)) {
             assertThatThrownBy(() -> second.start(web1.socket())).hasMessageEndingWith("already");
