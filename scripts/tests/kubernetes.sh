@@ -49,10 +49,10 @@ finish() {
 
 # --- Lockstep ---
 
-# ask NODE PATH: sends a GET request to the node's API, which listens on the machine's loopback address.
+# ask NODE PATH: sends a GET request to the node's API as an administrator, which needs the Unix socket.
 ask() {
-  nsenter --net --target "${first_process[$1]}" \
-    curl --noproxy '*' --silent --show-error --fail --max-time 20 "http://127.0.0.1:9801$2"
+  env --chdir "$machines/$1/lib/lockstep/.lockstep/shared" \
+    curl --noproxy '*' --silent --show-error --fail --max-time 20 --unix-socket api.sock "http://localhost$2"
 }
 
 # own_pods ARGUMENT...: lists the pods of the DaemonSet, without the guards.

@@ -164,8 +164,35 @@ final class ContainerIT {
         Files.writeString(handed.resolve("with"), "192.0.2.10");
         awaitOutput("node1 runs: ");
         assertThat(home.resolve("volume/.lockstep/lockstep.toml")).content().contains("numbers", "kubernetes/secret");
+        requireSocketForAdministration(container);
         container.destroy();
         assertThat(container.waitFor()).isEqualTo(ENDED_BY_SIGTERM);
+    }
+
+    /// Other pods can share the network of a pod, and root in such a pod has no access to the volumes.
+    private void requireSocketForAdministration(Process pod) throws IOException, InterruptedException {
+        Await.until("the node is ready", SOON, () -> overTcp(pod, "/readyz").equals("200"));
+        Path volumes = Files.createDirectory(
+                home.resolve("volume/shared/volumes"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.writeString(volumes.resolve("key"), "private");
+        assertThat(inside(pod, "lockstep sync && lockstep cat volumes/key").output())
+                .endsWith("private");
+
+        assertThat(overTcp(pod, "/v1/files/volumes/key")).isEqualTo("403");
+        assertThat(overTcp(pod, "/v1/files/new -T hosts")).isEqualTo("403");
+        assertThat(overTcp(pod, "/v1/reload --json {}")).isEqualTo("403");
+        assertThat(overTcp(pod, "/v1/sync --json {}")).isEqualTo("200");
+        assertThat(overTcp(pod, "/metrics")).isEqualTo("200");
+    }
+
+    /// Sends a request to the API's port as root, and returns the status of the response.
+    private String overTcp(Process pod, String request) throws IOException, InterruptedException {
+        return inside(
+                        pod,
+                        "cd '" + home + "'; curl --noproxy '*' -s -o /dev/null -w '%{http_code}' http://127.0.0.1:9001"
+                                + request)
+                .output();
     }
 
     /// Lockstep is replaced by a stub that prints its arguments. The first time that the stub is called as

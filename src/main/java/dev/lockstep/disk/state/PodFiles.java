@@ -32,6 +32,11 @@ public final class PodFiles {
         return new PodFiles(state.resolveSibling("kubernetes"));
     }
 
+    /// Returns whether the node runs in a pod.
+    public boolean exist() {
+        return Files.isDirectory(directory);
+    }
+
     /// Returns the file that keeps the node from starting. An administrator creates it.
     public Path hold() {
         return directory.resolve("hold");

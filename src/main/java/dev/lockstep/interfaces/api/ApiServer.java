@@ -4,6 +4,7 @@ import dev.lockstep.base.model.Address;
 import dev.lockstep.base.periodic.Periodic;
 import dev.lockstep.disk.state.ApiSocket;
 import dev.lockstep.disk.state.DurableFiles;
+import dev.lockstep.disk.state.PodFiles;
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.api.request.Access;
 import dev.lockstep.interfaces.api.request.Authorizer;
@@ -120,7 +121,8 @@ public final class ApiServer implements AutoCloseable {
         configuration.setUriCompliance(UriCompliance.UNSAFE);
         ServerConnector connector =
                 listen(server, address, new ServerConnector(server, 1, 1, new CountingConnections(configuration)));
-        Callers callers = new Callers(node.folderAccess());
+        Callers callers = new Callers(
+                node.folderAccess(), PodFiles.beside(node.config().state()).exist());
         connector.addEventListener(callers);
         RenewingTls tls = https == null ? null : new RenewingTls(https);
         ServerConnector secure = https == null || tls == null

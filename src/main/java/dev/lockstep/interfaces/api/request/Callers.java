@@ -19,18 +19,24 @@ import org.eclipse.jetty.server.ConnectionMetaData;
 /// Identifies the local user of each connection to the loopback address or the Unix socket. This class asks the
 /// kernel for the user as soon as the connection is accepted. A later query would be unsafe, because the client
 /// could close the connection and another user could reuse its port. Thread-safe.
+///
+/// A Kubernetes pod shares the machine's loopback address with all pods that use the host network. Each of those
+/// pods chooses its own user, so every caller on that address counts as `nobody`.
 public final class Callers implements Connection.Listener {
     private static final String CALLER = "dev.lockstep.caller";
+    private static final int NOBODY = 65_534;
     private static final Executor ASKING =
             task -> Thread.ofVirtual().name("caller").start(task);
 
     private final SocketTable sockets = new SocketTable(Machine.real());
     private final FolderAccess access;
+    private final boolean isInPod;
 
     private record Caller(CompletableFuture<OptionalInt> user) {}
 
-    public Callers(FolderAccess access) {
+    public Callers(FolderAccess access, boolean isInPod) {
         this.access = access;
+        this.isInPod = isInPod;
     }
 
     @Override
@@ -44,11 +50,12 @@ public final class Callers implements Connection.Listener {
 
     private OptionalInt user(SocketChannel channel) {
         try {
-            return channel.getRemoteAddress() instanceof InetSocketAddress peer
-                            && channel.getLocalAddress() instanceof InetSocketAddress local
-                    ? sockets.userAt(peer, local)
-                    : access.id(
-                            channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user());
+            if (channel.getRemoteAddress() instanceof InetSocketAddress peer
+                    && channel.getLocalAddress() instanceof InetSocketAddress local) {
+                return isInPod ? OptionalInt.of(NOBODY) : sockets.userAt(peer, local);
+            }
+            return access.id(
+                    channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user());
         } catch (IOException closed) {
             return OptionalInt.empty();
         }

@@ -3,6 +3,7 @@ package dev.lockstep.interfaces.cli.client;
 import dev.lockstep.base.model.Address;
 import dev.lockstep.disk.state.ApiSocket;
 import dev.lockstep.disk.state.InvalidConfiguration;
+import dev.lockstep.disk.state.PodFiles;
 import dev.lockstep.interfaces.cli.config.ConfigFile;
 import dev.lockstep.interfaces.cli.config.ExitReason;
 import dev.lockstep.interfaces.cli.config.Folders;
@@ -92,6 +93,10 @@ public record Candidate(
             if (local.answers()) {
                 return local;
             }
+        }
+        if (socket != null && PodFiles.beside(socket.resolveSibling("")).exist()) {
+            // Root in any pod with the host network can listen on the port while the node is down.
+            return null;
         }
         if (!isNamed) {
             PortOwner.requireTrusted(address);

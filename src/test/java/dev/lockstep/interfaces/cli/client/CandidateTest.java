@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.lockstep.disk.state.ApiSocket;
+import dev.lockstep.disk.state.PodFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -97,6 +98,16 @@ final class CandidateTest {
                 .close();
 
         assertThat(whoAnswers()).isEqualTo("tcp");
+    }
+
+    @Test
+    void commandInAPodDoesNotFallBackToTcp() throws IOException {
+        PodFiles.beside(state).write("with", "127.0.0.1");
+
+        assertThat(Candidate.announced(data).getFirst().connect()).isNull();
+        try (ServerSocketChannel _ = listen()) {
+            assertThat(whoAnswers()).isEqualTo("unix");
+        }
     }
 
     @Test
