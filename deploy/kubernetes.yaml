@@ -135,6 +135,29 @@ spec:
       priorityClassName: system-node-critical
       nodeSelector:
         kubernetes.io/os: linux
+      initContainers:
+        # Fails while the disk that held the directory at the last start is not mounted.
+        - name: disk
+          image: "lockstep:1.3.0-SNAPSHOT"
+          imagePullPolicy: IfNotPresent
+          args:
+            - disk
+            - /var/lib/kubelet/plugins/csi.lockstep.dev/disk-var-lib-lockstep
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            allowPrivilegeEscalation: false
+            seLinuxOptions: {type: spc_t}
+            capabilities:
+              drop: [ALL]
+              add: [DAC_OVERRIDE]
+          resources:
+            requests:
+              cpu: 50m
+              memory: 160Mi
+          volumeMounts:
+            - {name: directory, mountPath: /srv, readOnly: true}
+            - name: disks
+              mountPath: /var/lib/kubelet/plugins/csi.lockstep.dev
       containers:
         - name: node
           image: "lockstep:1.3.0-SNAPSHOT"
@@ -217,6 +240,10 @@ spec:
         - name: directory
           hostPath:
             path: /var/lib/lockstep
+            type: DirectoryOrCreate
+        - name: disks
+          hostPath:
+            path: /var/lib/kubelet/plugins/csi.lockstep.dev
             type: DirectoryOrCreate
         - name: uses
           hostPath:

@@ -6,6 +6,26 @@ volume=$(dirname -- "$folder")
 state=${LOCKSTEP_STATE:-$volume/.lockstep/$(basename -- "$folder")}
 kept=$volume/.lockstep/lockstep.toml
 
+# `disk RECORD` runs before the other containers of a pod. If the volume's disk is not mounted, the node would find an
+# empty directory and replace its member, whose unsent changes are on that disk. RECORD is a file on another disk. It
+# contains the volume's path within its file system, which is shorter while a disk is mounted at or above the volume.
+# The check exits instead of waiting, because only a new container can see a disk that is mounted later.
+if [[ ${0##*/} != lockstep && ${1:-} = disk ]]; then
+  within=$(findmnt --noheadings --raw --output FSROOT --target "$volume" | tail -n 1)
+  recorded=$(cat -- "$2" 2>/dev/null)
+  is_away=
+  # The path may also change for other reasons, which is harmless if the volume still has a node. But a node that
+  # lies below a mount point is left over from before a move to that disk.
+  [[ -z $recorded || ${recorded%/} = *"${within%/}" || (-e $state/identity && $within != *"${recorded%/}") ]] || is_away=yes
+  if [ -n "$is_away" ]; then
+    echo "lockstep: the disk of Lockstep's directory is not mounted on this machine: mount the disk (an empty one if" \
+      "the original is lost). To run the node without that disk, delete $2" >&2
+    exit 1
+  fi
+  [ "$within" = "$recorded" ] || { echo "$within" >"$2" && sync -- "$2" "$(dirname -- "$2")"; }
+  exit
+fi
+
 # In a pod of the Helm chart, the container that runs `lockstep volumes kubernetes` writes the secret and the
 # addresses of the other pods to files. On one machine of a new cluster, it also writes the file "found". The
 # addresses can change, so `up` times out after a minute and is restarted with the current addresses.

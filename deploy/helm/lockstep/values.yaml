@@ -8,8 +8,7 @@ image:
 # The directory on each machine that holds all volumes, their history and the state of the node. A dedicated disk
 # is recommended.
 directory: /var/lib/lockstep
-# Set this to false if the directory is on a dedicated disk. If that disk is not mounted, the pod then waits, instead
-# of starting with an empty directory on the root file system.
+# If this is false, the pod waits until the directory exists.
 createDirectory: true
 # The kubelet's --root-dir.
 kubeletDirectory: /var/lib/kubelet

@@ -38,6 +38,26 @@ spec:
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
+      initContainers:
+        # Fails while the disk that held the directory at the last start is not mounted.
+        - name: disk
+          image: {{ $image | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - disk
+            - {{ $kubelet }}/plugins/csi.lockstep.dev/disk{{ clean .Values.directory | replace "/" "-" }}
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            allowPrivilegeEscalation: false
+            seLinuxOptions: {type: spc_t}
+            capabilities:
+              drop: [ALL]
+              add: [DAC_OVERRIDE]
+          resources: {{- toYaml .Values.resources.volumes | nindent 12 }}
+          volumeMounts:
+            - {name: directory, mountPath: /srv, readOnly: true}
+            - name: disks
+              mountPath: {{ $kubelet }}/plugins/csi.lockstep.dev
       containers:
         - name: node
           image: {{ $image | quote }}
@@ -119,6 +139,10 @@ spec:
           hostPath:
             path: {{ .Values.directory }}
             type: {{ eq (toString .Values.createDirectory) "false" | ternary "Directory" "DirectoryOrCreate" }}
+        - name: disks
+          hostPath:
+            path: {{ $kubelet }}/plugins/csi.lockstep.dev
+            type: DirectoryOrCreate
         - name: uses
           hostPath:
             path: /run/lockstep-kubernetes

@@ -195,6 +195,31 @@ final class ContainerIT {
                 .output();
     }
 
+    @Test
+    void podDoesNotStartWhileItsDiskIsNotMounted() throws Exception {
+        String disk = "mount -t tmpfs none volume; " + VOLUME;
+        String record = home.resolve("record").toString();
+        assertThat(container("node1", VOLUME, "disk", record).waitFor())
+                .as(output())
+                .isZero();
+        assertThat(container("node1", disk, "disk", record).waitFor())
+                .as("the directory was moved to a disk of its own")
+                .isZero();
+
+        assertThat(container("node1", VOLUME, "disk", record).waitFor()).isEqualTo(1);
+        assertThat(output()).contains("is not mounted", "delete " + record);
+        // The node from before the move is still below the mount point.
+        Files.createFile(
+                Files.createDirectories(home.resolve("volume/.lockstep/shared")).resolve("identity"));
+        assertThat(container("node1", VOLUME, "disk", record).waitFor()).isEqualTo(1);
+
+        assertThat(container("node1", disk, "disk", record).waitFor())
+                .as("an empty disk replaces a lost one")
+                .isZero();
+        Files.delete(Path.of(record));
+        assertThat(container("node1", VOLUME, "disk", record).waitFor()).isZero();
+    }
+
     /// Lockstep is replaced by a stub that prints its arguments. The first time that the stub is called as
     /// `lockstep up`, it exits with status 4 (timeout).
     @Test
