@@ -4,6 +4,7 @@ import static dev.lockstep.replication.replica.OwnedFolder.SUBSTITUTE;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Entry;
@@ -147,7 +148,10 @@ final class SubstitutesTest {
                         .start()
                         .waitFor())
                 .isZero();
-        solo.start();
+        // A barrier, or a recent ctime, would have the files scanned again once they have their index records.
+        solo.wallClock = () -> Instant.now().plusSeconds(60);
+        solo.launch();
+        folder.awaitCorrections();
         assertThat(folder.agreed("home/page")).isEqualTo("644 :");
         assertThat(folder.agreed("home/diary")).isEqualTo("600 alice:alice");
     }
