@@ -60,6 +60,20 @@ deliver() {
 service() { inside "$1" systemctl show -P "$2" lockstep; }
 is_upgraded() { inside "$1" 'dpkg-query -W lockstep | grep -q +next'; }
 
+# Checks that the nodes have restarted one at a time, after the time $1. Ansible chooses the order. The times are
+# comparable because all servers share this machine's monotonic clock.
+check_turns() {
+  local back=$1 stopped running i
+  while read -r stopped running i; do
+    check "server$i stopped after the one before was back: $(((stopped - back) / 1000)) ms" test "$stopped" -gt "$back"
+    back=$running
+  done < <(for i in 1 2 3 4; do
+    echo "$(service "$i" ActiveExitTimestampMonotonic) $(service "$i" ActiveEnterTimestampMonotonic) $i"
+  done | sort -n)
+}
+
+now() { python3 -c 'import time; print(time.monotonic_ns() // 1000)'; }
+
 hub
 ip -n "$name" address add 10.0.0.254/24 dev hub
 ssh-keygen -q -t ed25519 -N '' -f "$work/key"
@@ -129,15 +143,7 @@ for i in 1 2 3 4; do
   on "$i" lockstep sync --all --timeout 3m
 done
 check "the node of server1 was started again" test "$(service 1 InvocationID)" != "$run"
-# Ansible chooses the order of the upgrades. The times are comparable because all servers share this machine's monotonic
-# clock.
-back=$begun
-while read -r stopped running i; do
-  check "server$i stopped after the one before was back: $(((stopped - back) / 1000)) ms" test "$stopped" -gt "$back"
-  back=$running
-done < <(for i in 1 2 3 4; do
-  echo "$(service "$i" ActiveExitTimestampMonotonic) $(service "$i" ActiveEnterTimestampMonotonic) $i"
-done | sort -n)
+check_turns "$begun"
 for i in 1 2 3 4; do
   for other in 1 2 3 4; do
     diff -r "$work/server$i/upper/root/written" "$work/server$other/upper/srv/shared/server$i" || check "server$other has the files of server$i" false
@@ -149,6 +155,19 @@ say "=== A changed setting"
 check "the run succeeds" play "${next[@]}" -e '{"lockstep_settings": {"history-age": "90d"}}' --limit server4
 check "it says that it has changed something" changed 4
 wait_for "the setting is kept" inside 4 'grep -q "^history-age = .90d" /etc/lockstep/lockstep.toml && systemctl is-active --quiet lockstep'
+
+say "=== A setting that needs a restart is added, and removed again"
+begun=$(now)
+check "the run succeeds" play "${next[@]}" -e '{"lockstep_settings": {"http": "127.0.0.1:9100"}}'
+check_turns "$begun"
+check "the setting applies" inside 1 curl --silent --fail --output /dev/null http://127.0.0.1:9100/healthz
+check "the earlier setting is gone" inside 4 '! grep "^history-age" /etc/lockstep/lockstep.toml'
+inside 1 'echo "check-every = \"7d\"" >>/etc/lockstep/lockstep.toml'
+begun=$(now)
+check "the run without the setting succeeds" play "${next[@]}"
+check_turns "$begun"
+check "the default applies" inside 1 curl --silent --fail --output /dev/null http://127.0.0.1:9001/healthz
+check "a setting that the role has not set is kept" inside 1 'grep -q "^check-every" /etc/lockstep/lockstep.toml'
 
 say "=== cloud-init sets up a fifth server"
 deliver 5 "$(sed "/^#/!{s|SECRET|$(cat "$work/ansible/secret")|; s|URL|$url|; s|SHA256|$checksum|}" "$root/deploy/cloud-init.yaml")"

@@ -87,22 +87,36 @@
   no_log: true
   diff: false
 
+- name: Find the configuration file of the folder
+  ansible.builtin.find:
+    paths: /etc/lockstep
+    patterns: "*.toml"
+    recurse: true
+    contains: "folder *= *[\"']{{ lockstep_plain_folder | regex_escape }}/*[\"']"
+  register: lockstep_files
+
+- name: Check whether the running service already has this folder
+  ansible.builtin.set_fact:
+    lockstep_serves: "{{ lockstep_runs | bool and lockstep_files.matched > 0 }}"
+
+- name: Reset the settings that were removed from lockstep_settings
+  ansible.builtin.import_tasks: removed_settings.yaml
+
+# As for an upgrade, the loop makes Ansible handle the servers one after the other.
+- name: Apply the settings on the running servers one at a time
+  ansible.builtin.include_tasks: reconfigure.yaml
+  loop: "{{ [inventory_hostname] }}"
+  when: not ansible_check_mode and lockstep_serves | bool
+
 # The command runs in the background, because founding a cluster needs all servers simultaneously, even if Ansible
 # has fewer forks than servers.
 - name: Start lockstep up
   ansible.builtin.command:
-    argv: "{{ ['lockstep', 'up'] + lockstep_options.items() | map('join', '=') | map('regex_replace', '^', '--') | list }}"
-  vars:
-    lockstep_usual:
-      folder: "{{ lockstep_folder }}"
-      with: "{{ lockstep_with | join(',') }}"
-      secret-file: /etc/lockstep/secret
-      timeout: "{{ lockstep_timeout }}"
-    lockstep_options: "{{ lockstep_usual | combine(lockstep_settings) }}"
+    argv: "{{ lockstep_command }}"
   async: "{{ 2 * lockstep_timeout | int }}"
   poll: 0
   changed_when: false
-  when: not ansible_check_mode
+  when: not ansible_check_mode and not lockstep_serves | bool
   register: lockstep_job
 
 - name: Wait until the server is a member and its node is running
@@ -112,5 +126,11 @@
   retries: "{{ lockstep_timeout }}"
   delay: 2
   changed_when: "lockstep_up.finished and 'nothing changed: ' not in lockstep_up.stderr | default('')"
-  when: not ansible_check_mode
+  when: not ansible_check_mode and not lockstep_serves | bool
   register: lockstep_up
+
+- name: Record which settings this run has set
+  ansible.builtin.copy:
+    content: "{{ lockstep_settings | sort | join(' ') }}\n"
+    dest: "{{ lockstep_record }}"
+    mode: "644"
