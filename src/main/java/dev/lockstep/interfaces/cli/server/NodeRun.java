@@ -14,6 +14,7 @@ import dev.lockstep.interfaces.cli.config.ExitReason;
 import dev.lockstep.interfaces.cli.config.FolderSwitch;
 import dev.lockstep.interfaces.cli.config.InstalledService;
 import dev.lockstep.interfaces.cli.config.NodeOptions;
+import dev.lockstep.interfaces.cli.heap.HeapSizing;
 import dev.lockstep.interfaces.cli.text.ExitCode;
 import dev.lockstep.interfaces.cli.text.LogAppender;
 import dev.lockstep.interfaces.cli.text.LogFormat;

@@ -1,4 +1,4 @@
-package dev.lockstep.interfaces.cli.server;
+package dev.lockstep.interfaces.cli.heap;
 
 import dev.lockstep.base.periodic.Periodic;
 import java.lang.management.ManagementFactory;

@@ -1,4 +1,4 @@
-package dev.lockstep.interfaces.cli.server;
+package dev.lockstep.interfaces.cli.heap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
