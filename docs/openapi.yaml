@@ -1603,6 +1603,8 @@ components:
         shared: {type: array, items: {type: string}, description: The first 100 other paths that have the same content as an erased version. They keep that content}
         hasMoreShared: {type: boolean}
         otherReleases: {type: array, items: {type: string}, description: The first 100 corresponding paths in other releases of a published directory. They are not erased}
+        related: {type: array, items: {type: string}, description: 'The first 100 conflict copies, swap files and backup files next to the path. They are not erased'}
+        withOldAttributes: {type: array, items: {type: string}, description: The first 100 existing directories that keep their former extended attributes}
         index: {type: integer, description: The log index at which the erasure was committed}
     ClusterHistory:
       description: Times are milliseconds since 1970, or 0 if no server has reported them.

@@ -14,6 +14,8 @@ import java.util.List;
 ///     version
 /// @param hasMoreShared whether more such paths exist than `shared` lists
 /// @param otherReleases the first corresponding paths in other releases, if the path belongs to a published directory
+/// @param related the first conflict copies and editors' files next to the path, which are not erased
+/// @param withOldAttributes the first existing directories that keep former extended attributes
 public record ErasurePlan(
         long now,
         long until,
@@ -24,12 +26,16 @@ public record ErasurePlan(
         long current,
         List<String> shared,
         boolean hasMoreShared,
-        List<String> otherReleases) {
+        List<String> otherReleases,
+        List<String> related,
+        List<String> withOldAttributes) {
     public static final int SOME_MAX = 10;
 
     public ErasurePlan {
         some = List.copyOf(some);
         shared = List.copyOf(shared);
         otherReleases = List.copyOf(otherReleases);
+        related = List.copyOf(related);
+        withOldAttributes = List.copyOf(withOldAttributes);
     }
 }

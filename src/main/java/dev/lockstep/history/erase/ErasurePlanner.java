@@ -86,7 +86,25 @@ final class ErasurePlanner {
                 current,
                 shared.stream().limit(SHARED_MAX).toList(),
                 shared.size() > SHARED_MAX,
-                releases.paths());
+                releases.paths(),
+                RelatedFiles.of(view, target.path()),
+                directoriesWithOldAttributes(target));
+    }
+
+    /// The journal records of an existing directory are not erased, because each earlier tree is built from them.
+    private List<String> directoriesWithOldAttributes(ErasureTarget target) {
+        SortedSet<String> found = new TreeSet<>();
+        view.scanJournal(0, (_, line) -> {
+            if (line.logIndex() <= target.untilIndex()
+                    && line.entry().content().isDirectory()
+                    && line.before().isPresent()
+                    && ErasureSelection.replacesValues(line)
+                    && selection.isAtPath(view.entry(line.entry().id()))) {
+                found.add(path(line.entry().id(), Optional.empty()).toString());
+            }
+            return found.size() < SHARED_MAX;
+        });
+        return List.copyOf(found);
     }
 
     /// Visits the old versions that will be erased if `isErased` is true, and otherwise the old versions that

@@ -112,7 +112,7 @@ final class ErasureSelection {
     }
 
     /// Extended attributes can hold data, such as Samba's alternate streams, so their former values count as a version.
-    private static boolean replacesValues(JournalLine line) {
+    static boolean replacesValues(JournalLine line) {
         ExtendedAttributes before = line.before().orElseThrow().attributes().extended();
         return !before.isEmpty() && !before.equals(line.entry().attributes().extended());
     }

@@ -14,6 +14,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.StoreId;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.Commands;
+import dev.lockstep.cluster.catalog.Scene;
 import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.Erasure;
 import dev.lockstep.cluster.catalog.records.ErasureProgress;
@@ -124,7 +125,19 @@ final class ErasureTest {
         ErasurePlan plan = erase("secrets");
 
         assertThat(plan)
-                .isEqualTo(new ErasurePlan(6, 6, 1, 2, 6, List.of("secrets/db.env"), 0, List.of(), false, List.of()));
+                .isEqualTo(new ErasurePlan(
+                        6,
+                        6,
+                        1,
+                        2,
+                        6,
+                        List.of("secrets/db.env"),
+                        0,
+                        List.of(),
+                        false,
+                        List.of(),
+                        List.of(),
+                        List.of()));
         assertThat(recorded("one", "two", "old", "new")).containsExactly("old", "new");
         assertThat(snapshot().replace("secrets2", ""))
                 .doesNotContain("db.env", "secrets")
@@ -158,6 +171,37 @@ final class ErasureTest {
         save("former", "two", "other");
         assertThat(erase("secret").shared()).containsExactly("copy", "former");
         assertThat(recorded("one", "two", "three")).containsExactly("one", "two");
+    }
+
+    @Test
+    void planNamesConflictCopiesAndEditorFilesWithOtherContents() {
+        String copy = "d/" + Scene.conflict("db.env", edited.node, "theirs");
+        String settled = "d/" + Scene.conflict("db.env", edited.node, "settled");
+        save("d/db.env", "password", "clean");
+        save(copy, "theirs");
+        save(settled, "settled");
+        edited.delete(settled, 2);
+        save("d/.db.env.swp", "swap");
+        edited.delete("d/.db.env.swp", 2);
+        save("d/db.env~", "backup");
+        save("d/db.env2", "unrelated");
+        save("e/db.env~", "elsewhere");
+
+        assertThat(plan("d/db.env", Long.MAX_VALUE).related())
+                .containsExactlyInAnyOrder(copy, settled, "d/.db.env.swp", "d/db.env~");
+    }
+
+    @Test
+    void planNamesDirectoriesThatKeepFormerExtendedAttributes() {
+        for (String name : List.of("top/changed", "top/same", "top/gone", "outside")) {
+            save(name + "/f", "text");
+            edited.setExtended(name, "password", 1);
+        }
+        Stream.of("top/changed", "top/gone", "outside").forEach(name -> edited.setExtended(name, "clean", 2));
+        edited.delete("top/gone/f", 3);
+        edited.delete("top/gone", 3);
+
+        assertThat(plan("top", Long.MAX_VALUE).withOldAttributes()).containsExactly("top/changed");
     }
 
     @Test

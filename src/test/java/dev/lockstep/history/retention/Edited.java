@@ -8,14 +8,15 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.EntryPath;
+import dev.lockstep.base.model.ExtendedAttributes;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.cluster.catalog.Commands;
 import dev.lockstep.cluster.catalog.records.Command;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HistoryCommand;
 import dev.lockstep.cluster.catalog.records.Result;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
@@ -32,6 +33,9 @@ import org.assertj.core.api.Assertions;
 public final class Edited {
     /// The node that proposes the next changes.
     public NodeId node = new NodeId("node1");
+
+    /// The log format of the next changes.
+    public int format = CommandCodec.FORMAT;
 
     public final Catalog catalog;
     private final Map<NodeId, Long> operations = new HashMap<>();
@@ -86,6 +90,20 @@ public final class Edited {
                 atMillis);
     }
 
+    public void setExtended(String name, String value, long atMillis) {
+        Entry entry = at(name).orElseThrow();
+        ExtendedAttributes values = ExtendedAttributes.of(Map.of(bytes("user.note"), bytes(value)));
+        commit(
+                new Change.SetAttributes(
+                        entry.id(),
+                        OptionalInt.empty(),
+                        OptionalLong.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(new Change.ExtendedEdit(entry.attributes().extended(), values))),
+                atMillis);
+    }
+
     public void delete(String name, long atMillis) {
         Entry entry = at(name).orElseThrow();
         commit(new Change.Delete(entry.id(), entry.revision(), entryPath(name)), atMillis);
@@ -117,7 +135,8 @@ public final class Edited {
                 List.of(),
                 atMillis,
                 "");
-        var applied = catalog.apply(catalog.appliedIndex() + 1, Commands.encode(new Command.Propose(proposal)));
+        var applied =
+                catalog.apply(catalog.appliedIndex() + 1, CommandCodec.encode(new Command.Propose(proposal), format));
         Assertions.assertThat(applied.outcomes()).hasSize(1);
     }
 }

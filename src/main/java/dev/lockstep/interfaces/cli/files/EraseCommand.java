@@ -184,6 +184,14 @@ public final class EraseCommand extends PathCommand {
             lines.add("Other releases have this path, too. To remove it completely, delete and erase these paths:");
             plan.otherReleases().forEach(one -> lines.add("  " + one));
         }
+        if (!plan.related().isEmpty()) {
+            lines.add("These conflict copies and files of editors are kept. To remove them, delete and erase them:");
+            plan.related().forEach(one -> lines.add("  " + one));
+        }
+        if (!plan.withOldAttributes().isEmpty()) {
+            lines.add("These directories keep their former extended attributes until you delete and erase them:");
+            plan.withOldAttributes().forEach(one -> lines.add("  " + one));
+        }
         return String.join("\n", lines);
     }
 }
