@@ -161,6 +161,36 @@ final class MirrorIT {
     }
 
     @Test
+    void runningMirrorFollowsAnOverlongPathWhoseDeletedFileStaysInTheHistory() throws Exception {
+        // Not every shell can `cd` into a directory whose full path is too long.
+        String below =
+                "bash -euc 'for i in $(seq 20); do mkdir -p %1$s; cd %1$s; done; %%s'".formatted("x".repeat(250));
+        change("echo 1 > near");
+        try (RunningMirror mirror = RunningMirror.start(home, command())) {
+            mirror.awaitOutput("1 file at log index");
+            change(below.formatted("echo far > f"));
+            Await.until(
+                    "the mirror has the deep file",
+                    Duration.ofSeconds(30),
+                    () -> Shell.in(copy, "find x* -name f -execdir cat {} + 2>/dev/null || true")
+                            .contains("far"));
+            change("rm -r x*");
+            Await.until(
+                    "the mirror has deleted the tree",
+                    Duration.ofSeconds(30),
+                    () -> !Files.exists(copy.resolve("x".repeat(250))));
+            String api = "--api=" + node.address();
+            String listed =
+                    Launch.command(home, "ls", name + "/top", "--deleted", api).output();
+            assertThat(listed).containsPattern("/shortened-[0-9a-f]{32}/f");
+            String deep = name + "/top/" + ("x".repeat(250) + "/").repeat(20) + "f";
+            assertThat(Launch.command(home, "log", deep, api).output()).contains("deleted");
+        } finally {
+            Shell.in(original, "rm -rf x* " + copy + "/x*");
+        }
+    }
+
+    @Test
     void failedHookIsRepeatedUntilItSucceeds() throws Exception {
         change("echo 1 > file");
         String state = "--state=" + home.resolve("state");

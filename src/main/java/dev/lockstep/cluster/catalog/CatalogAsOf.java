@@ -128,7 +128,8 @@ public final class CatalogAsOf {
     private boolean hasLostItsCreation(Entry earlier) {
         return hasLaterVersion(earlier)
                 && !earlier.content().isDirectory()
-                && new FrequentSaves(now.records()).isOftenReplaced(earlier.id());
+                && (new FrequentSaves(now.records()).isOftenReplaced(earlier.id())
+                        || new HistoryReader(now.records()).isCreatedAfter(earlier.id(), since));
     }
 
     /// @param deletedDirectories an empty map that this method uses as temporary storage

@@ -15,11 +15,13 @@ import dev.lockstep.cluster.catalog.records.HistoryLimits;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.records.RecordCodec;
+import dev.lockstep.cluster.catalog.records.ShortenedPath;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -272,7 +274,7 @@ final class Draft {
             link.getValue().ifPresentOrElse(id -> batch.put(key, Keys.value(id)), () -> batch.delete(key));
         }
         deletedDirectories.write(batch);
-        long history = new History(stored, bounds, before).write(finished, steps, batch);
+        long history = new History(stored, bounds, before).write(finished, steps, format(), batch);
         return tally.summary(logIndex, nextId, history, before.journal());
     }
 
@@ -361,19 +363,22 @@ final class Draft {
                 isNewContent ? base : Optional.empty()));
     }
 
-    /// @return empty if the path is too long for the history, or if a move in progress has created a directory
-    ///     cycle
+    /// @return empty if a move in progress has created a directory cycle, or if the path is too long for the
+    ///     history before log format 8
     private Optional<RelativePath> path(Entry entry) {
         Deque<Name> names = new ArrayDeque<>();
+        Set<EntryId> beyondLimit = new HashSet<>();
         int bytes = -1;
         for (Entry at = entry; at != null; at = entry(at.parent())) {
             names.addFirst(at.name());
             bytes += 1 + at.name().bytes().size();
-            if (bytes > HistoryLimits.PATH_BYTES_MAX) {
+            if (bytes > HistoryLimits.PATH_BYTES_MAX
+                    && (format() < CommandCodec.SHORTENED_PATHS || !beyondLimit.add(at.id()))) {
                 return Optional.empty();
             }
         }
-        return Optional.of(new RelativePath(List.copyOf(names)));
+        RelativePath path = new RelativePath(List.copyOf(names));
+        return Optional.of(beyondLimit.isEmpty() ? path : ShortenedPath.of(path));
     }
 
     private @Nullable Entry storedEntry(EntryId id) {

@@ -5,11 +5,13 @@ import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HistoryCodec;
 import dev.lockstep.cluster.catalog.records.HistoryLimits;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.records.Provenance;
+import dev.lockstep.cluster.catalog.records.ShortenedPath;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 import dev.lockstep.cluster.catalog.store.Overlay;
 import java.util.ArrayList;
@@ -44,19 +46,31 @@ final class History {
     /// be slow, because RocksDB has to skip every deleted record that it has not compacted yet.
     static final class Oldest {
         private Bytes key = Keys.first(Keys.SUPERSEDED);
+
+        /// Returns the log index at which the oldest record was superseded, or `Long.MAX_VALUE` if there is none.
+        long logIndex(OrderedStore.Records stored) {
+            List<Bytes> first = new ArrayList<>();
+            stored.scan(key, Keys.after(Keys.SUPERSEDED), (found, _) -> !first.add(found));
+            if (first.isEmpty()) {
+                return Long.MAX_VALUE;
+            }
+            key = first.getFirst();
+            return Keys.supersededIndex(key);
+        }
     }
 
     /// Adds the file changes of one commit to the history, in order.
     ///
     /// @param finished the entries whose previous content was flagged as partly written, and has turned out to be
     ///     complete
+    /// @param format the result of [Draft#format]
     /// @return the new number of history records, not counting those of current file versions
-    long write(List<EntryId> finished, List<HistoryStep> steps, OrderedStore.Batch batch) {
+    long write(List<EntryId> finished, List<HistoryStep> steps, int format, OrderedStore.Batch batch) {
         for (EntryId id : finished) {
             Optional.ofNullable(latest(id)).ifPresent(latest -> put(id, latest.finished()));
         }
-        steps.forEach(this::take);
-        boundTotal();
+        steps.forEach(step -> take(step, format));
+        boundTotal(format);
         records.writeTo(batch);
         return count;
     }
@@ -95,9 +109,9 @@ final class History {
         }
     }
 
-    private void take(HistoryStep step) {
+    private void take(HistoryStep step, int format) {
         if (step.what().isLoser()) {
-            rememberLoser(step);
+            rememberLoser(step, format);
             return;
         }
         HistoryCodec.@Nullable Latest before = latest(step.entry());
@@ -140,7 +154,7 @@ final class History {
     }
 
     /// Records that an entry was removed from the catalog, and indexes the record by the last path of the entry.
-    /// If that path is too long to be stored, the whole history of the entry is removed instead.
+    /// If that path is too long for log format 7, the whole history of the entry is removed instead.
     private void remember(HistoryStep step) {
         if (step.path().isEmpty()) {
             forgetEntry(step.entry());
@@ -157,13 +171,14 @@ final class History {
         list(Keys.DELETED, path, step);
     }
 
-    private void rememberLoser(HistoryStep step) {
-        RelativePath path = step.path().orElseThrow();
+    private void rememberLoser(HistoryStep step, int format) {
+        RelativePath whole = step.path().orElseThrow();
+        RelativePath path = format >= CommandCodec.SHORTENED_PATHS ? ShortenedPath.of(whole) : whole;
         if (path.toBytes().size() <= HistoryLimits.PATH_BYTES_MAX) {
             Provenance provenance =
                     Provenance.NONE.next(Optional.empty(), step.marks().orElseThrow());
             HistoryCodec.Latest latest =
-                    new HistoryCodec.Latest(step.now(), step.what(), step.by(), step.path(), 0, provenance);
+                    new HistoryCodec.Latest(step.now(), step.what(), step.by(), Optional.of(path), 0, provenance);
             supersede(Objects.requireNonNull(step.before()), latest, step);
             list(Keys.LOSER, path, step);
         }
@@ -187,15 +202,49 @@ final class History {
         count++;
     }
 
-    private void boundTotal() {
+    private void boundTotal(int format) {
         if (!bounds.isSizedByPeak()) {
-            forgetOldest(count - limits.totalMax());
+            forgetOldest(count - limits.totalMax(), format);
             return;
         }
         ThinnedHistory older = bounds.thinned();
         long partMax = bounds.partMax(before);
         thinOut(Math.min(count - older.records() - partMax, HistoryBounds.SURPLUS_MAX));
-        forgetOldest(Math.min(older.records() - partMax, HistoryBounds.SURPLUS_MAX));
+        if (format < CommandCodec.SHORT_LIVED_FILES || forgetShortLived(partMax)) {
+            forgetOldest(Math.min(older.records() - partMax, HistoryBounds.SURPLUS_MAX), format);
+        }
+    }
+
+    /// Removes the records of [ShortLivedFiles] while the older part exceeds its limit.
+    ///
+    /// @return whether the older part has no more such records
+    private boolean forgetShortLived(long partMax) {
+        ThinnedHistory older = bounds.thinned();
+        for (int examined = 0; examined < HistoryBounds.EXAMINED_MAX && older.records() > partMax; examined++) {
+            List<Bytes> next = supersededFrom(older.unexaminedRecords(), 1);
+            if (next.isEmpty() || next.getFirst().compareTo(older.recordsEnd()) >= 0) {
+                return true;
+            }
+            older.examinedRecord(next.getFirst());
+            Bytes key = recordKey(next.getFirst());
+            HistoryRecord record = HistoryCodec.history(key, required(records.get(key)));
+            if (record.isDeletion()) {
+                List<HistoryRecord> all = new HistoryReader(records).oldVersions(record.entry());
+                if (new ShortLivedFiles(records).includes(all)) {
+                    noteForgotten(record, CommandCodec.SHORT_LIVED_FILES);
+                    forgetEntry(record.entry());
+                }
+            }
+        }
+        return false;
+    }
+
+    /// From log format 8 on, deletions are not evicted in their order, so the latest time is kept.
+    private void noteForgotten(HistoryRecord deletion, int format) {
+        ThinnedHistory older = bounds.thinned();
+        long millis = deletion.by().clockMillis();
+        older.forgotDeletion(
+                format < CommandCodec.SHORT_LIVED_FILES ? millis : Math.max(millis, older.forgottenMillis()));
     }
 
     /// Moves up to `surplus` records from the newer part of the history to the older part (see [HistoryBounds]).
@@ -211,13 +260,13 @@ final class History {
         }
     }
 
-    private void forgetOldest(long surplus) {
+    private void forgetOldest(long surplus, int format) {
         for (Bytes superseded : supersededFrom(bounds.oldest().key, surplus)) {
             Bytes key = recordKey(superseded);
             Bytes stored = required(records.get(key));
             HistoryRecord record = HistoryCodec.history(key, stored);
             if (record.what() == HistoryRecord.What.DELETED) {
-                bounds.thinned().forgotDeletion(record.by().clockMillis());
+                noteForgotten(record, format);
             }
             forget(key, stored);
             bounds.oldest().key = superseded;

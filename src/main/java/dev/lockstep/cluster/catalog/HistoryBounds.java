@@ -14,12 +14,19 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 /// instead if [FrequentSaves] recognizes it as an intermediate version. A frequently saved file therefore cannot
 /// push a deletion out of the older part.
 ///
+/// From log format 8 on, a full older part first loses the records of [ShortLivedFiles], and only then its oldest
+/// records. The search for them examines each record once, and continues where the previous commit has stopped.
+///
 /// Until the first [HistoryCommand.BeginPeriod] is applied, the limits of release 1.0.0 apply, and there is no
 /// older part.
 final class HistoryBounds {
     /// The approximate maximum number of history records that one commit moves or removes. The size limit of the
     /// history can drop suddenly, and this constant then spreads the cleanup over many commits.
     static final int SURPLUS_MAX = 4096;
+
+    /// The maximum number of records that one commit examines in the search for [ShortLivedFiles]. The older part
+    /// exceeds its limit until the search is over, so the search must be faster than the part grows.
+    static final int EXAMINED_MAX = 2 * SURPLUS_MAX;
 
     /// The number of history records that are allowed per file in the folder. A save through a temporary file
     /// creates up to four records.

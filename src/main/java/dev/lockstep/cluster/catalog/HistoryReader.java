@@ -71,6 +71,25 @@ final class HistoryReader {
                 .map(stored -> HistoryCodec.latest(stored).record(live, Optional.empty()));
     }
 
+    /// Returns the oldest superseded record of an entry, or else of the next entry that has one.
+    Optional<HistoryRecord> oldestFrom(EntryId id) {
+        List<HistoryRecord> first = new ArrayList<>();
+        records.scan(
+                Keys.firstHistory(id),
+                Keys.after(Keys.HISTORY),
+                (key, stored) -> !first.add(HistoryCodec.history(key, stored)));
+        return first.stream().findFirst();
+    }
+
+    /// Returns whether the history shows that an entry was created after a log index.
+    boolean isCreatedAfter(EntryId id, long logIndex) {
+        return oldestFrom(id)
+                .filter(first -> first.entry().equals(id)
+                        && first.what() == HistoryRecord.What.CREATED
+                        && first.revision().logIndex() > logIndex)
+                .isPresent();
+    }
+
     Optional<HistoryRecord> end(EntryId id) {
         return oldVersions(id).stream().filter(line -> line.what().isEnd()).findFirst();
     }

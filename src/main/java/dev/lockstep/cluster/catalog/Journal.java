@@ -10,12 +10,15 @@ import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.catalog.records.CatalogName;
+import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HistoryLimits;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.records.RecordCodec;
+import dev.lockstep.cluster.catalog.records.ShortenedPath;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
+import dev.lockstep.cluster.catalog.store.Overlay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +71,12 @@ final class Journal {
             RelativePath path,
             @Nullable RelativePath from,
             @Nullable Bytes before,
-            @Nullable Bytes after) {}
+            @Nullable Bytes after) {
+        Difference shortened() {
+            return new Difference(
+                    what, ShortenedPath.of(path), from == null ? null : ShortenedPath.of(from), before, after);
+        }
+    }
 
     /// All changes of one commit, together with their author.
     record Lines(long logIndex, HistoryRecord.Signature by, String person, List<Difference> differences) {}
@@ -95,17 +103,22 @@ final class Journal {
         return isUndone ? JournalLine.What.UNDONE : JournalLine.What.DROPPED;
     }
 
-    /// Adds the journal records of one commit. A record whose path is too long is omitted. The journal then has a
-    /// gap, and counts as complete only for later commits.
+    /// Adds the journal records of one commit. A path that is too long is stored as a [ShortenedPath]. Before log
+    /// format 8, its record is omitted. The journal then has a gap, and counts as complete only for later commits.
     ///
     /// @param summary the totals of the catalog after this commit. The journal range in `summary` is still the
     ///     range from before the commit
     Extent write(Lines lines, OrderedStore.Records stored, OrderedStore.Batch batch, Summary summary) {
         Extent before = summary.journal();
         long since = before.since();
+        int format = new Catalog.View(stored, summary).format();
         int added = 0;
         for (Difference difference : lines.differences()) {
             Bytes line = encode(lines.by(), lines.person(), difference);
+            if (line == null && format >= CommandCodec.SHORTENED_PATHS) {
+                line = encode(lines.by(), lines.person(), difference.shortened());
+                bounds.thinned().shortenedAt(lines.logIndex());
+            }
             if (line == null) {
                 since = lines.logIndex();
             } else {
@@ -127,7 +140,50 @@ final class Journal {
             bounds.thinned().raiseOldestMoment(since);
         }
         long partMax = bounds.partMax(summary);
-        return thinOut(boundOlderPart(grown, partMax, stored, batch), partMax, stored, batch);
+        Extent bounded = format >= CommandCodec.SHORT_LIVED_FILES
+                ? boundOlderPartByWorth(grown, partMax, stored, batch)
+                : boundOlderPart(grown, partMax, stored, batch);
+        return thinOut(bounded, partMax, stored, batch);
+    }
+
+    /// Like [#boundOlderPart], but removes the oldest records only if the older part has none of [ShortLivedFiles].
+    private Extent boundOlderPartByWorth(
+            Extent extent, long partMax, OrderedStore.Records stored, OrderedStore.Batch batch) {
+        ThinnedHistory older = bounds.thinned();
+        int surplus = surplus(older.lines(), partMax);
+        if (surplus == 0) {
+            return extent;
+        }
+        List<Bytes> removed = new ArrayList<>();
+        int[] examined = {0};
+        // Before this index, the history has evicted files of any lifetime. Their records must leave the journal
+        // as its oldest ones, so that a rewind to their time is refused instead of omitting them.
+        long historySince = bounds.oldest().logIndex(stored);
+        stored.scan(older.unexaminedLines(), Keys.after(Keys.JOURNAL), (key, line) -> {
+            if (Keys.journalIndex(key) > extent.since()) {
+                return false;
+            }
+            older.examinedLine(key);
+            if (Keys.journalIndex(key) > historySince
+                    && isShortLived(line(Keys.journalIndex(key), line).entry(), stored)) {
+                removed.add(key);
+            }
+            return ++examined[0] < HistoryBounds.EXAMINED_MAX && removed.size() < surplus;
+        });
+        Overlay rest = new Overlay(stored);
+        removed.forEach(rest::delete);
+        rest.writeTo(batch);
+        older.setLines(older.lines() - removed.size());
+        Extent left = new Extent(extent.since(), extent.lines() - removed.size());
+        boolean mayHaveMore = examined[0] == HistoryBounds.EXAMINED_MAX || removed.size() == surplus;
+        return mayHaveMore ? left : boundOlderPart(left, partMax, rest, batch);
+    }
+
+    /// The history may already have evicted the file, which [FrequentSaves#isOftenReplaced(EntryId)] reports.
+    private static boolean isShortLived(Entry entry, OrderedStore.Records stored) {
+        return !entry.content().isDirectory()
+                && (new FrequentSaves(stored).isOftenReplaced(entry.id())
+                        || new ShortLivedFiles(stored).includes(entry.id()));
     }
 
     private Extent boundOlderPart(Extent extent, long partMax, OrderedStore.Records stored, OrderedStore.Batch batch) {

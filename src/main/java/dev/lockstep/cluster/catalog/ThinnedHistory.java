@@ -1,5 +1,6 @@
 package dev.lockstep.cluster.catalog;
 
+import com.google.protobuf.ByteString;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
@@ -9,7 +10,7 @@ import dev.lockstep.cluster.catalog.store.OrderedStore;
 
 /// Tracks the size and boundaries of the older part of the history and of the journal (see [HistoryBounds]). The
 /// older parts omit the intermediate versions of frequently saved files. Not thread-safe.
-final class ThinnedHistory {
+public final class ThinnedHistory {
     private final Wire.ThinnedHistory.Builder stored;
     private boolean isChanged;
 
@@ -24,9 +25,7 @@ final class ThinnedHistory {
     /// Returns the key that separates the older part of the history from the newer part. All smaller
     /// [Keys#SUPERSEDED] keys belong to the older part.
     Bytes recordsEnd() {
-        return stored.getLastRecord().isEmpty()
-                ? Keys.first(Keys.SUPERSEDED)
-                : Keys.successor(Messages.copy(stored.getLastRecord()));
+        return after(stored.getLastRecord(), Keys.SUPERSEDED);
     }
 
     long records() {
@@ -72,6 +71,37 @@ final class ThinnedHistory {
 
     void forgotDeletion(long clockMillis) {
         change().setForgottenMillis(clockMillis);
+    }
+
+    /// Returns the [Keys#SUPERSEDED] key at which the search for [ShortLivedFiles] continues.
+    Bytes unexaminedRecords() {
+        return after(stored.getExaminedRecord(), Keys.SUPERSEDED);
+    }
+
+    void examinedRecord(Bytes key) {
+        change().setExaminedRecord(Messages.share(key));
+    }
+
+    /// Returns the [Keys#JOURNAL] key at which the search for [ShortLivedFiles] continues.
+    Bytes unexaminedLines() {
+        return after(stored.getExaminedLine(), Keys.JOURNAL);
+    }
+
+    void examinedLine(Bytes key) {
+        change().setExaminedLine(Messages.share(key));
+    }
+
+    private static Bytes after(ByteString key, byte kind) {
+        return key.isEmpty() ? Keys.first(kind) : Keys.successor(Messages.copy(key));
+    }
+
+    /// Returns the log index of the last commit that has a journal record with a shortened path, or 0.
+    public static long lastShortenedIndex(Catalog.View view) {
+        return new ThinnedHistory(view.records()).stored.getShortenedIndex();
+    }
+
+    void shortenedAt(long logIndex) {
+        change().setShortenedIndex(logIndex);
     }
 
     void writeTo(OrderedStore.Batch batch) {

@@ -10,6 +10,7 @@ import dev.lockstep.cluster.catalog.records.CatalogName;
 import dev.lockstep.cluster.catalog.records.ErasureTarget;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.catalog.records.JournalLine;
+import dev.lockstep.cluster.catalog.records.ShortenedPath;
 import dev.lockstep.disk.index.Codec;
 import dev.lockstep.disk.index.SpillingMap;
 import dev.lockstep.disk.index.Workspace;
@@ -50,6 +51,7 @@ final class ErasureSelection {
     private final Catalog.View view;
     private final Catalog.View planned;
     private final ErasureTarget target;
+    private final RelativePath shortenedTarget;
     private final SpillingMap<EntryId, CatalogName> deletedDirectories;
     private final Map<EntryId, Optional<RelativePath>> directories = new HashMap<>();
 
@@ -63,6 +65,7 @@ final class ErasureSelection {
         this.planned = view.before(Math.max(target.plannedIndex(), view.oldestMoment()), null, scope)
                 .view();
         this.target = target;
+        this.shortenedTarget = ShortenedPath.of(target.path());
         this.deletedDirectories = scope.map(Codec.ENTRY, CATALOG_NAME);
         this.belongsUntil = scope.map(Codec.ENTRY, Codec.NUMBER);
         this.erasedUntil = scope.map(Codec.ENTRY, Codec.NUMBER);
@@ -190,7 +193,7 @@ final class ErasureSelection {
     }
 
     private boolean isAtPath(RelativePath path) {
-        return path.startsWith(target.path());
+        return path.startsWith(target.path()) || path.equals(shortenedTarget);
     }
 
     /// Returns the path that a directory had when the erasure was planned. For a deleted directory, the path is

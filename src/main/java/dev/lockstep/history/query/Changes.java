@@ -5,6 +5,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.periodic.Futures;
 import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.ThinnedHistory;
 import dev.lockstep.cluster.catalog.records.Erasure;
 import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.replication.replica.FolderReplica;
@@ -92,8 +93,10 @@ public final class Changes {
 
     /// Returns the first log index from which the journal has no gaps. An erased record also counts as a gap,
     /// because a client that has not read the record could miss a file deletion. Such a client must start over.
+    /// The same holds for a record with a shortened path, which a client would apply to the wrong file.
     static long firstWithoutGap(Catalog.View view) {
-        return Math.max(view.journalSince(), view.erasureProgress().lastErasedLine()) + 1;
+        long lastUnusable = Math.max(view.erasureProgress().lastErasedLine(), ThinnedHistory.lastShortenedIndex(view));
+        return Math.max(view.journalSince(), lastUnusable) + 1;
     }
 
     /// Returns the first log index of the journal as it is shown to users. This includes the older part of the

@@ -3,7 +3,9 @@ package dev.lockstep.history.retention;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.Retention;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.ShortLivedFiles;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.disk.index.Workspace;
 import java.util.Collection;
@@ -18,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// highest to lowest:
 ///
 /// 1. The last version before a file was deleted or changed. A more recent deletion or change ranks higher, so
-///    that the newest mistakes can be undone completely.
+///    that the newest mistakes can be undone completely. Short-lived files come after the others, once many
+///    files have been created since their deletion.
 /// 2. The last old version of a frequently saved (*busy*) file.
 /// 3. All other complete versions. The first version of each file is preferred, followed by versions that were
 ///    current at a *round* time (a timestamp that ends in many zero bits). An older version needs more such zero
@@ -39,6 +42,10 @@ final class RetentionRank {
     private static final int BUSY_SAVES = 5;
 
     private static final long HOUR_MILLIS = 3_600_000;
+
+    /// A short-lived file keeps the rank of other deleted files until this many entries have been created since
+    /// its deletion. It may have been deleted by mistake, and so few cannot exhaust the default `history-count`.
+    private static final int NEWEST_ENTRIES = Retention.COUNT_FLOOR / 2;
 
     private RetentionRank() {}
 
@@ -72,10 +79,13 @@ final class RetentionRank {
     /// @param worth receives each file content with its retention rank. If the same content is passed several
     ///     times, the highest rank applies
     private static void rank(Catalog.View view, long nowMillis, ObjLongConsumer<Digest> worth) {
+        long recentIndex = ShortLivedFiles.indexOfNewestEntries(view, NEWEST_ENTRIES);
+        ShortLivedFiles shortLived = ShortLivedFiles.of(view);
         view.forEachHistory(lines -> {
+            boolean isTemporary = lines.getLast().revision().logIndex() < recentIndex && shortLived.includes(lines);
             int last = last(view, lines);
             Entry live = view.entry(lines.getLast().entry());
-            long ofLast = last < 0 ? NONE : ofLast(lines, last, live != null, nowMillis);
+            long ofLast = last < 0 ? NONE : ofLast(lines, last, live != null, isTemporary, nowMillis);
             if (last >= 0
                     && live != null
                     && live.content() instanceof Content.File file
@@ -104,14 +114,16 @@ final class RetentionRank {
         });
     }
 
-    private static long ofLast(List<HistoryRecord> lines, int last, boolean isLive, long nowMillis) {
+    private static long ofLast(
+            List<HistoryRecord> lines, int last, boolean isLive, boolean isTemporary, long nowMillis) {
         HistoryRecord.Superseded end = lines.get(last).superseded().orElseThrow();
         boolean isBusy = isLive
                 && last >= BUSY_SAVES
                 && end.clockMillis() - lines.get(last - BUSY_SAVES).by().clockMillis() < HOUR_MILLIS;
+        long kind = isTemporary ? LAST_OF_QUIET_FILE : LAST_OF_QUIET_FILE + 1;
         return isBusy
                 ? of(lines.get(last), false, true, nowMillis)
-                : ((long) LAST_OF_QUIET_FILE << TIME_BITS) + end.by().logIndex();
+                : (kind << TIME_BITS) + end.by().logIndex();
     }
 
     /// Returns the position in `lines` of the newest version that differs from the current content of the file.

@@ -17,6 +17,7 @@ import dev.lockstep.disk.index.MemoryIndexStore;
 import dev.lockstep.history.retention.Edited;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests that the limits of the history and the journal depend on the peak size of the folder.
 final class HistoryBoundsTest {
     private static final int FILES = 50;
+    private static final long DAY = 86_400_000;
     private static final HistoryLimits LIMITS = new HistoryLimits(1_000, 100, 10);
 
     private final Edited edited = new Edited(new Catalog(new MemoryStore(), LIMITS));
@@ -82,6 +84,86 @@ final class HistoryBoundsTest {
         assertFolderIsKnownAt(moment);
         assertThat(edited.catalog.<Long>read(Catalog.View::journalLines)).isLessThan(600);
         assertThat(edited.catalog.<Long>read(Catalog.View::historyRecords)).isLessThan(400);
+    }
+
+    /// Creates and deletes files with different names, some of them through a rename.
+    private void useTemporaryFiles(int first, int count) {
+        for (int i = first; i < first + count; i++) {
+            long millis = 2 * DAY + i * 1_000L;
+            edited.write("tmp" + i, "temporary " + i, millis);
+            if (i % 3 == 0) {
+                edited.move("tmp" + i, "done" + i, millis);
+            }
+            edited.delete((i % 3 == 0 ? "done" : "tmp") + i, millis + 500);
+        }
+    }
+
+    private long deleteFolderAfterADay() {
+        long moment = fillFolder();
+        edited.beginPeriod();
+        IntStream.range(0, FILES).forEach(i -> edited.delete("d/f" + i, DAY));
+        edited.delete("d", DAY);
+        return moment;
+    }
+
+    @Test
+    void shortLivedFilesDoNotEvictTheRecordsOfADeletion() {
+        long moment = deleteFolderAfterADay();
+        for (int round = 0; round < 40; round++) {
+            useTemporaryFiles(round * 25, 25);
+            assertFolderIsKnownAt(moment);
+        }
+        assertThat(edited.catalog.<Long>read(Catalog.View::journalLines)).isLessThan(4 * 4L * (FILES + 1));
+        assertThat(edited.catalog.<Long>read(Catalog.View::historyRecords)).isLessThanOrEqualTo(2 * 4L * (FILES + 1));
+        assertThat(edited.catalog.<Long>read(Catalog.View::forgottenDeletionMillis))
+                .isGreaterThan(2 * DAY);
+    }
+
+    @Test
+    void earlierTreeIsCompleteOrRefusedAfterDeletionsOfLongLivedFiles() {
+        long moment = deleteFolderAfterADay();
+        for (int i = 0; i < 400; i++) {
+            edited.write("later" + i, "text", DAY);
+            edited.delete("later" + i, 2 * DAY);
+            boolean isRight = edited.catalog.read(view -> view.oldestMoment() > moment
+                    || view.before(moment, null, MemoryIndexStore.scope())
+                            .view()
+                            .find(RelativePath.of("d/f0"))
+                            .isPresent());
+            assertThat(isRight).as("after %d files", i).isTrue();
+        }
+        assertThat(edited.catalog.<Long>read(Catalog.View::oldestMoment)).isGreaterThan(moment);
+    }
+
+    @Test
+    void shortLivedFilesKeepTheirRecordsWhileThereIsSpace() {
+        deleteFolderAfterADay();
+        useTemporaryFiles(0, 100);
+        assertThat(edited.catalog.<List<HistoryRecord>>read(view -> view.history(RelativePath.of("tmp1"), 10)))
+                .hasSize(2);
+    }
+
+    @Test
+    void documentThatWasReplacedJustBeforeItsDeletionIsNotShortLived() {
+        fillFolder();
+        edited.beginPeriod();
+        edited.write("document", "old", 1);
+        edited.delete("document", DAY);
+        edited.write("document", "new", DAY);
+        edited.delete("document", DAY + 1);
+        useTemporaryFiles(0, 500);
+        assertThat(edited.catalog.<List<HistoryRecord>>read(view -> view.history(RelativePath.of("document"), 10)))
+                .hasSize(4);
+    }
+
+    @Test
+    void shortLivedFilesEvictTheRecordsOfADeletionInLogFormat7() {
+        edited.format = 7;
+        long moment = deleteFolderAfterADay();
+        useTemporaryFiles(0, 1_000);
+        assertThat(edited.catalog.<Long>read(Catalog.View::oldestMoment)).isGreaterThan(moment);
+        assertThat(edited.catalog.<List<HistoryRecord>>read(view -> view.history(RelativePath.of("d/f1"), 10)))
+                .isEmpty();
     }
 
     @Test

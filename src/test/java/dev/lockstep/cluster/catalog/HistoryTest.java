@@ -345,7 +345,29 @@ final class HistoryTest {
     }
 
     @Test
-    void versionHistoryOmitsDeletedFilesWithOverlongPaths() {
+    void deletedFileWithAnOverlongPathIsFoundUnderItsPathAndListedUnderAShorterOne() {
+        String deep = String.join("/", java.util.Collections.nCopies(20, "x".repeat(250)));
+        String other = deep.substring(0, deep.length() - 1_000) + "y" + deep.substring(deep.length() - 999);
+        for (String path : List.of(deep + "/f", other + "/f")) {
+            scene.file(path, path);
+            scene.outcome(NODE1, scene.delete(scene.at(path)));
+        }
+
+        assertThat(history(deep + "/f")).hasSize(2);
+        assertThat(history(deep + "/f").getLast().state().orElseThrow().content())
+                .isEqualTo(Scene.content(deep + "/f"));
+        assertThat(scene.catalog.<List<RelativePath>>read(view -> view.deletedBelow(RelativePath.ROOT, 10)))
+                .hasSize(2)
+                .allSatisfy(listed -> {
+                    assertThat(listed.toBytes().size()).isLessThanOrEqualTo(4095);
+                    assertThat(listed.name()).hasToString("f");
+                    assertThat(history(listed.toString())).hasSize(2);
+                });
+    }
+
+    @Test
+    void versionHistoryOmitsDeletedFilesWithOverlongPathsInLogFormat7() {
+        scene.format = 7;
         String deep = String.join("/", java.util.Collections.nCopies(20, "x".repeat(250)));
         scene.file(deep, "one");
         scene.outcome(NODE1, scene.delete(scene.at(deep)));

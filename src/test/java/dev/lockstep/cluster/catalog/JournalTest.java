@@ -166,8 +166,9 @@ final class JournalTest {
     }
 
     @Test
-    void changeJournalOmitsACommitWithAnOverlongPath() {
+    void changeJournalOmitsACommitWithAnOverlongPathInLogFormat7() {
         Scene scene = new Scene();
+        scene.format = 7;
         scene.file("a", "one");
         scene.file(String.join("/", Collections.nCopies(17, "x".repeat(250))), "two");
 

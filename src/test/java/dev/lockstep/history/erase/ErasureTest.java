@@ -205,6 +205,19 @@ final class ErasureTest {
     }
 
     @Test
+    void eraseCommandRemovesADeletedFileWithAnOverlongPath() {
+        String deep = ("x".repeat(250) + "/").repeat(20);
+        for (String name : List.of("one", "two")) {
+            save(deep + name, name);
+            edited.delete(deep + name, 2);
+        }
+        erase(deep + "one");
+        assertThat(recorded("one", "two")).containsExactly("two");
+        erase(deep.substring(0, 19 * 251 - 1));
+        assertThat(recorded("one", "two")).isEmpty();
+    }
+
+    @Test
     void eraseCommandAlsoPurgesDeletedEditorBackupsOfTheFile() throws IOException {
         save("db.env", "password");
         edited.move("db.env", "db.env~", 2);

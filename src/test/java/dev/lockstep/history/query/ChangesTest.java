@@ -2,8 +2,11 @@ package dev.lockstep.history.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.records.JournalLine;
+import dev.lockstep.disk.index.MemoryIndexStore;
 import dev.lockstep.history.retention.Edited;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -49,6 +52,28 @@ final class ChangesTest {
         assertThat(files).hasSize(299);
         assertThat(firstPage).isLessThan(200);
         assertThat(newest.lines()).isEqualTo(files.subList(299 - firstPage, 299));
+    }
+
+    @Test
+    void overlongPathMakesFollowersStartOverButKeepsEarlierTreesKnown() {
+        String deep = ("x".repeat(250) + "/").repeat(20) + "f";
+        edited.write("a", "one", 1);
+        edited.delete("a", 2);
+        edited.write(deep, "far", 3);
+        edited.delete(deep, 4);
+        edited.write("b", "two", 5);
+
+        edited.catalog.walk(view -> {
+            assertThat(Changes.firstWithoutGap(view)).isEqualTo(5);
+            assertThat(view.oldestMoment()).isZero();
+            Catalog.View first = view.before(1, null, MemoryIndexStore.scope()).view();
+            assertThat(first.children(EntryId.ROOT, 10))
+                    .extracting(entry -> entry.name().toString())
+                    .containsExactly("a");
+            assertThat(view.before(3, null, MemoryIndexStore.scope()).view().find(RelativePath.of(deep)))
+                    .isPresent();
+            return true;
+        });
     }
 
     @Test

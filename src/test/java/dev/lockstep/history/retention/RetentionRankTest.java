@@ -56,6 +56,24 @@ final class RetentionRankTest {
     }
 
     @Test
+    void deletedFileIsRetainedLongerThanShortLivedFilesOnceThereAreMany() {
+        edited.beginPeriod();
+        edited.write("contract", "signed", START);
+        edited.delete("contract", START + minutes(60));
+        long now = START + minutes(61);
+        for (int i = 0; i <= 50_000 + 1; i++) {
+            edited.write("tmp" + i, "temporary " + i, now);
+            edited.delete("tmp" + i, now);
+            if (i == 10) {
+                assertThat(worth("temporary 0", now)).isGreaterThan(worth("signed", now));
+            }
+        }
+
+        List<Long> worth = worth(List.of("temporary 0", "signed", "temporary 10"), now);
+        assertThat(worth).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
     void retentionKeepsFewerOldFileVersionsThanRecentFileVersions() {
         changeOften("log", 1_000);
         long now = START + minutes(1_000);

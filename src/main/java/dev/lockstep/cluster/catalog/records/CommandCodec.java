@@ -104,6 +104,12 @@ public final class CommandCodec {
     /// The first log format in which the name of a conflict copy depends on its directory.
     public static final int CONFLICT_FORMS = 8;
 
+    /// The first format in which a full history or journal evicts the records of short-lived files first.
+    public static final int SHORT_LIVED_FILES = 8;
+
+    /// The first format in which the history and the journal store an overlong path as a [ShortenedPath].
+    public static final int SHORTENED_PATHS = 8;
+
     private static final int BY_NUMBER = 1;
 
     private static final int IS_UNDONE = 8;

@@ -14,8 +14,8 @@ import dev.lockstep.base.model.Retention;
 public record HistoryLimits(int perEntryMax, int perPathMax, int totalMax) {
     public static final HistoryLimits DEFAULT = new HistoryLimits(1_000, 100, Retention.COUNT_FLOOR);
 
-    /// The maximum length of a path in the history. When an entry with a longer path is deleted, its history is
-    /// removed immediately.
+    /// The maximum length of a path in the history. A longer one is stored as a [ShortenedPath]. Before log
+    /// format 8, the history of an entry with such a path is removed when the entry is deleted.
     public static final int PATH_BYTES_MAX = 4095;
 
     public HistoryLimits {

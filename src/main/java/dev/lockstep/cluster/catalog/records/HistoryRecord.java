@@ -17,8 +17,8 @@ import java.util.Optional;
 /// @param state the state after the commit; empty for a deletion. An attribute change creates no new revision, so
 ///     the state includes later attribute changes
 /// @param path the old path of a moved entry, the last path of a deleted entry, or the path of a `DROPPED` or
-///     `UNDONE` version. The path is empty in all other cases, and if it is longer than
-///     [HistoryLimits#PATH_BYTES_MAX]
+///     `UNDONE` version. The path is empty in all other cases. See [HistoryLimits#PATH_BYTES_MAX] for
+///     overlong paths
 /// @param superseded the commit that superseded this revision; empty for the current revision of an existing
 ///     entry
 public record HistoryRecord(

@@ -211,6 +211,10 @@ public final class Keys {
         return Bytes.wrap(put(key, revision).array());
     }
 
+    public static long supersededIndex(Bytes key) {
+        return revision(key, 1).logIndex();
+    }
+
     /// Returns the key with which a deleted entry, or a version that exists only in the history, can be found by
     /// its path.
     ///
@@ -225,11 +229,11 @@ public final class Keys {
     /// Returns the start of the key range that contains all [#atPath] keys for `path`. A zero byte terminates the
     /// path in these keys. No file name contains a zero byte, so the range excludes all other paths.
     public static Bytes firstAtPath(byte kind, RelativePath path) {
-        return ofPath(kind, path, (byte) 0);
+        return ofPath(kind, ShortenedPath.of(path), (byte) 0);
     }
 
     public static Bytes afterAtPath(byte kind, RelativePath path) {
-        return ofPath(kind, path, (byte) 1);
+        return ofPath(kind, ShortenedPath.of(path), (byte) 1);
     }
 
     /// Returns the start of the key range of the entries that were deleted below a directory.
