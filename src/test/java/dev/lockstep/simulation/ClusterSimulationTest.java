@@ -200,6 +200,17 @@ final class ClusterSimulationTest {
     }
 
     @Test
+    void restoredFolderThatIsOlderThanTheJournalChangesNoFiles() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED / 4, VmFaults::restoreBeyondJournalChangesNothing))
+                .isEmpty();
+    }
+
+    @Test
+    void serverThatJoinsWithAnOldFolderChangesNoFiles() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, FIXED / 4, VmFaults::rejoinChangesNothing)).isEmpty();
+    }
+
+    @Test
     void editsMadeOnADisconnectedServerSurviveAPowerLoss() throws IOException, InterruptedException {
         assertThat(Soak.run(1, FIXED / 2, VmFaults::workOutlastsPowerLoss)).isEmpty();
     }

@@ -44,7 +44,8 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
                     Happening.DiskFails _,
                     Happening.PowerLostEverywhere _,
                     Happening.RestoresImage _,
-                    Happening.RestoresBackup _ -> false;
+                    Happening.RestoresBackup _,
+                    Happening.Reinstalled _ -> false;
             default -> true;
         });
     }
@@ -157,6 +158,15 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
         /// The folder is restored from a backup. The files are copied and get new inodes, whereas
         /// [RestoresImage] keeps the old inodes.
         record RestoresBackup(int machine) implements Happening {}
+
+        /// The machine is switched off, gets the folder from its image, and loses its folder index. Its node is
+        /// not started, and later treats the folder as a joining node does. It keeps its Raft log and its key.
+        ///
+        /// @param isCopied whether the files are copied from a backup without extended attributes
+        record Reinstalled(int machine, boolean isCopied) implements Happening {}
+
+        /// The journal of a stopped node loses its records, while the history keeps its own.
+        record LosesJournal(int machine) implements Happening {}
 
         /// The node's writes fail beyond a certain file size, for a reason other than a full disk.
         ///

@@ -60,6 +60,7 @@ final class SimulatedMachine implements InstantSource {
     private final SimulatedDiskSpace diskSpace = new SimulatedDiskSpace(this);
     private final IgnoredFiles ignored;
     private boolean isRemoved;
+    private boolean isJoiner;
     /// The number of names that programs had deleted when the node last started.
     private long deletionsBeforeStart;
     /// The time since which no fault has prevented the node from detecting and committing local changes.
@@ -316,6 +317,31 @@ final class SimulatedMachine implements InstantSource {
                 inode.ctimeNanos = inode.birthNanos;
             });
         }
+    }
+
+    /// See [Script.Happening.Reinstalled].
+    void reinstall(boolean isCopied) {
+        if (image == null) {
+            return;
+        }
+        if (isCopied) {
+            restoreBackup();
+            folder.ageNote = null;
+        } else {
+            restoreImage(true);
+        }
+        indexStore.clear(new byte[0]);
+        indexStore.sync();
+        lastRun.forget();
+        isJoiner = true;
+    }
+
+    void loseJournal() {
+        catalogStore.wasOfOlderBuild(0);
+    }
+
+    boolean isJoiner() {
+        return isJoiner;
     }
 
     /// Records that the node is starting.

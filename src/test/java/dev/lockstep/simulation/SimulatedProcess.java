@@ -129,6 +129,9 @@ final class SimulatedProcess implements DiskProcess {
         watch.exclude((path, name) -> isAlive && started.isIgnored(path, true) && index.at(name) == null);
         disk.watchBy(watch);
         started.prefer(machine.isReader() ? Precedence.THEIRS : Precedence.LOG);
+        if (machine.isJoiner()) {
+            started.markAsJoiner();
+        }
         started.start(before, machine::syncPoint);
         driver.feeds(started);
         EqualCopies comparing = new EqualCopies(

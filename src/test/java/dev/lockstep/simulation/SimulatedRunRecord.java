@@ -55,6 +55,13 @@ final class SimulatedRunRecord {
         return new PreviousRun(syncedIndex, wasKilled, durableNanos(), loss);
     }
 
+    /// Makes the next start look like the first start with a new state directory.
+    void forget() {
+        isFirst = true;
+        isRecovering = false;
+        syncedIndex = 0;
+    }
+
     /// Records that the node was running at the given time.
     void alive(long nowNanos) {
         lastWriteNanos = Math.max(lastWriteNanos, nowNanos);

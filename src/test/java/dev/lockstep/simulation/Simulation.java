@@ -256,7 +256,8 @@ final class Simulation {
         }
         hasRestores = script.lines().stream()
                 .anyMatch(line -> line.happening() instanceof Script.Happening.RestoresImage
-                        || line.happening() instanceof Script.Happening.RestoresBackup);
+                        || line.happening() instanceof Script.Happening.RestoresBackup
+                        || line.happening() instanceof Script.Happening.Reinstalled);
         if (script.isOfOneWriter()) {
             noConflicts = new NoConflicts(this, machine(LoneWriter.MACHINE));
         }
@@ -397,6 +398,9 @@ final class Simulation {
                 machine(machine).restoreImage(isFolderOnly);
             case Script.Happening.RestoresBackup(int machine) ->
                 machine(machine).restoreBackup();
+            case Script.Happening.Reinstalled(int machine, boolean isCopied) ->
+                machine(machine).reinstall(isCopied);
+            case Script.Happening.LosesJournal(int machine) -> machine(machine).loseJournal();
             case Script.Happening.WritesFail(int machine, long fileBytesMax) ->
                 machine(machine).diskSpace().limitFiles(fileBytesMax);
             case Script.Happening.IsFinal(int machine) -> finalTree = new Oracle(this).tree(machine(machine));

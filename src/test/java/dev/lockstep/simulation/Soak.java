@@ -44,6 +44,7 @@ import org.slf4j.LoggerFactory;
 /// - `-Dlockstep.routine=repository`: Every seed runs the named [Routine].
 /// - `-Dlockstep.members=true`: Members join and leave.
 /// - `-Dlockstep.restores=true`: Every seed runs [VmFaults#restoreChangesNothing].
+/// - `-Dlockstep.rejoins=true`: Every seed runs [VmFaults#rejoinChangesNothing].
 /// - `-Dlockstep.cutOffWork=true`: Every seed runs [VmFaults#workOutlastsPowerLoss].
 /// - `-Dlockstep.rewinds=true`: Every seed runs a script of [RewindOracle].
 /// - `-Dlockstep.databases=true`: Every seed runs a script of [DatabaseOracle].
@@ -114,6 +115,9 @@ final class Soak {
         }
         if (Boolean.getBoolean("lockstep.restores")) {
             return VmFaults.restoreChangesNothing(seed);
+        }
+        if (Boolean.getBoolean("lockstep.rejoins")) {
+            return VmFaults.rejoinChangesNothing(seed);
         }
         if (Boolean.getBoolean("lockstep.cutOffWork")) {
             return VmFaults.workOutlastsPowerLoss(seed);

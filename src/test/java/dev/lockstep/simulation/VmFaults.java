@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// Adds faults that are typical of virtual machines to a script: restored disks, wrong clocks and write errors.
 /// These faults have their own random generator, so adding them does not change the rest of the script.
@@ -69,13 +70,76 @@ final class VmFaults {
     /// change any folder.
     static Script restoreChangesNothing(long seed) {
         VmFaults mishaps = new VmFaults(calm(seed, acts -> acts), 83);
-        int machine = mishaps.machine();
-        // No programs run on the restored machine, because its image could otherwise contain uncommitted changes.
-        mishaps.lines.removeIf(line -> line.happening() instanceof Happening.Acts acts && acts.machine() == machine);
+        int machine = mishaps.idleMachine();
         mishaps.add(mishaps.moment(), new Happening.TakesImage(machine));
         mishaps.add(mishaps.endNanos + SETTLING, new Happening.IsFinal(machine));
         mishaps.restore(machine, mishaps.endNanos + SETTLING + 1);
         return mishaps.done();
+    }
+
+    /// Returns a script in which a machine joins with an old folder, some of whose files have been deleted, edited
+    /// or moved since. The join must not change any folder.
+    static Script rejoinChangesNothing(long seed) {
+        VmFaults faults = new VmFaults(calm(seed, acts -> acts), 86);
+        int machine = faults.idleMachine();
+        long changedNanos = faults.endNanos + SETTLING;
+        faults.add(faults.random.nextBoolean() ? changedNanos - 1 : faults.moment(), new Happening.TakesImage(machine));
+        faults.changeSomeFiles(changedNanos, machine == 1 ? 2 : 1);
+        faults.add(changedNanos + SETTLING, new Happening.IsFinal(machine));
+        faults.add(changedNanos + SETTLING + 1, new Happening.Reinstalled(machine, seed % 2 == 0));
+        faults.add(changedNanos + SETTLING + SECOND, new Happening.Started(machine));
+        return faults.done();
+    }
+
+    /// Returns a script that restores a folder from an image that is older than the journal. The folder has no
+    /// directories, because they have no history. The restore must not change any folder.
+    static Script restoreBeyondJournalChangesNothing(long seed) {
+        VmFaults faults = new VmFaults(calm(seed, acts -> acts).with(List.of()), 87);
+        for (int file = 2 + faults.random.nextInt(8); file > 0; file--) {
+            faults.unpack(SECOND, 2, "f" + file, file);
+        }
+        faults.add(SETTLING, new Happening.TakesImage(1));
+        faults.changeSomeFiles(SETTLING + 1, 2);
+        faults.add(3 * SETTLING, new Happening.IsFinal(1));
+        faults.add(
+                3 * SETTLING + 1,
+                seed % 2 == 0 ? new Happening.RestoresBackup(1) : new Happening.RestoresImage(1, true));
+        faults.add(3 * SETTLING + 2, new Happening.LosesJournal(1));
+        faults.add(3 * SETTLING + SECOND, new Happening.Started(1));
+        return faults.done();
+    }
+
+    /// Chooses a machine and removes its programs, because its image could otherwise contain uncommitted changes.
+    private int idleMachine() {
+        int machine = machine();
+        lines.removeIf(line -> line.happening() instanceof Happening.Acts acts && acts.machine() == machine);
+        return machine;
+    }
+
+    /// Deletes, overwrites or moves some of the paths that the script's programs have written.
+    private void changeSomeFiles(long atNanos, int machine) {
+        List<RelativePath> paths = lines.stream()
+                .flatMap(line -> line.happening() instanceof Happening.Acts(int _, UserStep.Open open, int _)
+                        ? Stream.of(open.path())
+                        : Stream.empty())
+                .distinct()
+                .toList();
+        int token = 1 << 20;
+        for (RelativePath path : paths) {
+            RelativePath top = RelativePath.ROOT.child(path.names().getFirst());
+            token++;
+            switch (random.nextInt(8)) {
+                case 0, 1 -> act(atNanos, machine, new UserStep.Remove(path));
+                case 2, 3 -> unpack(atNanos, machine, path.toString(), token);
+                case 4 -> act(atNanos, machine, new UserStep.RemoveTree(top));
+                case 5 ->
+                    act(
+                            atNanos,
+                            machine,
+                            new UserStep.Rename(top, RelativePath.of("m" + token), RenameMode.NO_REPLACE));
+                default -> {}
+            }
+        }
     }
 
     /// Returns a script in which programs continue to write on a disconnected machine. That machine loses power

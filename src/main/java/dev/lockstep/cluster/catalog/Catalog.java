@@ -349,6 +349,11 @@ public final class Catalog implements AutoCloseable {
             return new HistoryReader(records).current(live);
         }
 
+        /// Returns the history records of the old versions of a file or symlink, oldest first.
+        public List<HistoryRecord> oldVersions(EntryId id) {
+            return new HistoryReader(records).oldVersions(id);
+        }
+
         /// Returns how the current content of a file was written, for example by appending.
         public Provenance provenance(Entry live) {
             return latest(live)

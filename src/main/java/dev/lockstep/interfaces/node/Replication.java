@@ -91,6 +91,9 @@ record Replication(
                 replica::hint,
                 life::fail));
         later.complete(watch);
+        if (endpoint.identity().isJoiner()) {
+            replica.markAsJoiner();
+        }
         replica.limitDatabases(() -> run.config().tuning().values().databaseRate());
         return new Replication(
                 replica,

@@ -536,6 +536,12 @@ public final class FolderReplica implements AutoCloseable {
         proposing.localChanges().prefer(precedence);
     }
 
+    /// Tells the replica that this node is not a founder of the cluster. Files that its folder had before the
+    /// join may then be outdated, see [FolderAge#markAsJoiner]. Call this before [#start].
+    public void markAsJoiner() {
+        upkeep.age().markAsJoiner();
+    }
+
     /// Tells the replica that the catalog has every commit that was made before the node started. The catalog is
     /// then at least as new as the files in the folder.
     public void caughtUp() {

@@ -25,6 +25,7 @@ import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.Commands;
 import dev.lockstep.cluster.catalog.records.Command;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
+import dev.lockstep.cluster.catalog.records.HistoryLimits;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
 import dev.lockstep.cluster.link.NetworkLinks;
@@ -93,7 +94,7 @@ public final class SoloFolder {
 
     public final Path folder;
     public final Path state;
-    public final Catalog catalog = new Catalog(new MemoryStore());
+    public final Catalog catalog;
     public final MemoryIndexStore records = new MemoryIndexStore();
     public FolderIndex index = new FolderIndex(records);
     /// Wraps the replica's folder and state roots, so that a test can inject races and disk failures.
@@ -113,7 +114,7 @@ public final class SoloFolder {
     Consumer<RelativePath> refreshWatch = _ -> {};
 
     /// Runs just before the replica starts.
-    Consumer<FolderReplica> beforeStart = _ -> {};
+    public Consumer<FolderReplica> beforeStart = _ -> {};
 
     /// The wall clock that the replica uses to compute the age of a change. Files have real timestamps, so this
     /// clock is the real time plus the simulated time that has passed in the current wait.
@@ -153,6 +154,11 @@ public final class SoloFolder {
     private @Nullable List<Applied> untold;
 
     public SoloFolder(Path home) throws IOException {
+        this(home, HistoryLimits.DEFAULT);
+    }
+
+    public SoloFolder(Path home, HistoryLimits limits) throws IOException {
+        catalog = new Catalog(new MemoryStore(), limits);
         folder = Files.createDirectories(home.resolve("folder"));
         state = Files.createDirectories(home.resolve("state"));
         for (String part : List.of("staged", "history")) {
@@ -173,7 +179,7 @@ public final class SoloFolder {
     }
 
     /// Like [#launch], but does not tell the replica that its catalog has caught up.
-    void launchBehind() throws IOException {
+    public void launchBehind() throws IOException {
         begin(started -> started.start(
                 new PreviousRun(0, false, 0, Optional.empty()), point -> syncedIndex.set(point.logIndex())));
     }

@@ -321,6 +321,8 @@ public final class JoinCommand implements Callable<Integer> {
             System.err.println(
                     "The local files that are moved out of the folder are saved in " + config.undone() + ".");
         } else if (precedence == Precedence.LOG && plan.different() + plan.onlyHere() > 0) {
+            System.err.println("These counts include outdated files, which equal an old version in the cluster's"
+                    + " history. Such files are updated or removed instead, and stay in the history.");
             System.err.println("If the cluster has the newer files, add --theirs. If this folder has the newer files,"
                     + " add --ours.");
         }

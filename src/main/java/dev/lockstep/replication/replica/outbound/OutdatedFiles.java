@@ -11,6 +11,7 @@ import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.disk.index.Codec;
 import dev.lockstep.disk.index.IndexRecord;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// the control loop uses this class.
 ///
 /// A file is outdated if the journal shows that the cluster once had the same file, and has since changed it or
-/// moved one of its ancestors. If the journal does not reach back far enough, the file counts as an edit with an
-/// unknown base, and becomes a conflict copy.
+/// moved one of its ancestors. If the journal does not reach back far enough, the history of each file shows the
+/// same, except for changes of directories. A file that neither of them knows counts as an edit with an unknown
+/// base, and becomes a conflict copy.
 final class OutdatedFiles {
     private static final int LINES_AT_ONCE = 1000;
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -48,6 +51,8 @@ final class OutdatedFiles {
     /// Checksums of the file and directory versions that the cluster has superseded since the disks were last up
     /// to date.
     private final SpillingSet<Long> superseded;
+    /// Checksums of the same files by their names only, for files whose ancestors have been moved too.
+    private final SpillingSet<Long> supersededNames;
     /// Checksums of the files whose directories the cluster has moved since the outdated disks were last up to
     /// date.
     private final SpillingSet<Long> carried;
@@ -60,6 +65,22 @@ final class OutdatedFiles {
     /// is an ordinary edit.
     private final SpillingSet<EntryId> discarded;
     private long readIndex;
+
+    /// The log index up to which all of the disks have every commit.
+    private final long sinceIndex;
+    /// The log index up to which journal records may be missing.
+    private final long journalSince;
+    /// The log index up to which the history has to be read.
+    private final long historyUntil;
+    /// The entries whose history has been read.
+    private final SpillingSet<EntryId> traced;
+    /// Checksums of the entries and contents that the history lists. It is null unless a disk is of unknown age.
+    /// Such a disk may never have been replicated, so only those of its files are discarded that a user can
+    /// restore.
+    private final @Nullable SpillingSet<Long> restorable;
+
+    private @Nullable HistoryRecord lastTraced;
+    private boolean isHistoryRead;
 
     /// @param after the last name that was read from the directory; null if none was read yet
     private record ListedUpTo(EntryId directory, @Nullable Name after) {}
@@ -75,17 +96,28 @@ final class OutdatedFiles {
         this.carried = bounds.workspace().set(Codec.NUMBER, bounds.filesMax());
         this.unlisted = bounds.workspace().set(Codec.ENTRY, bounds.filesMax());
         this.discarded = bounds.workspace().set(Codec.ENTRY, bounds.filesMax());
-        this.readIndex = disks.values().stream()
+        this.supersededNames = bounds.workspace().set(Codec.NUMBER, bounds.filesMax());
+        this.traced = bounds.workspace().set(Codec.ENTRY, bounds.filesMax());
+        this.sinceIndex = disks.values().stream()
                 .mapToLong(FolderAge.Older::logIndex)
                 .min()
                 .orElseThrow();
+        this.readIndex = sinceIndex;
+        this.journalSince = catalog.read(Catalog.View::journalSince);
+        boolean isOfUnknownAge = disks.values().stream().anyMatch(disk -> !disk.isRecorded() && disk.logIndex() == 0);
+        this.restorable = isOfUnknownAge ? bounds.workspace().set(Codec.NUMBER, bounds.filesMax()) : null;
+        this.historyUntil = isOfUnknownAge ? catalog.appliedIndex() : journalSince;
+        this.isHistoryRead = historyUntil <= sinceIndex;
     }
 
-    /// Reads the next batch of journal records. Once the journal has been read completely, each call lists the
-    /// next batch of files in the moved directories instead.
+    /// Reads the next batch of history records, then of journal records, and finally of the files in the moved
+    /// directories.
     ///
     /// @return whether everything has been read
     boolean read() {
+        if (!readHistory()) {
+            return false;
+        }
         List<JournalLine> lines =
                 catalog.read(view -> view.journal(Math.max(readIndex, view.oldestMoment()), LINES_AT_ONCE));
         for (JournalLine line : lines) {
@@ -94,8 +126,9 @@ final class OutdatedFiles {
             // A file that became ignored (`FORGOTTEN`) has to stay in the folder, so it is not outdated.
             if (!isOfNow && !line.what().isLoser() && line.what() != JournalLine.What.FORGOTTEN) {
                 line.before()
-                        .ifPresent(old -> superseded.add(
-                                checksum(line.from().orElse(line.path()), old.content(), old.attributes())));
+                        .filter(this::mayBeDiscarded)
+                        .ifPresent(
+                                old -> addSuperseded(line.from().orElse(line.path()), old.content(), old.attributes()));
                 if (line.from().isPresent() && line.entry().content().isDirectory()) {
                     superseded.add(movedAway(line.from().get()));
                     unlisted.add(line.entry().id());
@@ -103,6 +136,73 @@ final class OutdatedFiles {
             }
         }
         return !JournalLine.isFull(lines, LINES_AT_ONCE) && listMovedDirectories();
+    }
+
+    private boolean mayBeDiscarded(Entry old) {
+        if (restorable == null || old.content().isDirectory()) {
+            return true;
+        }
+        Entry live = catalog.entry(old.id());
+        return restorable.contains(checksum(old.id(), old.content()))
+                || (live != null && live.content().equals(old.content()));
+    }
+
+    private void addSuperseded(RelativePath path, Content content, Attributes attributes) {
+        superseded.add(checksum(path, content, attributes));
+        if (!content.isDirectory()) {
+            supersededNames.add(checksumByName(path.name(), content, attributes));
+        }
+    }
+
+    /// Reads the next batch of the history, and adds the versions that were superseded before the journal begins.
+    ///
+    /// @return whether the history has been read
+    private boolean readHistory() {
+        for (int read = 0; read < LINES_AT_ONCE && !isHistoryRead; read++) {
+            HistoryRecord after = lastTraced;
+            List<HistoryRecord> next = catalog.read(
+                    view -> after == null ? view.supersededSince(sinceIndex, 1) : view.superseded(after, 1));
+            isHistoryRead = next.isEmpty() || supersededAt(next.getFirst()) > historyUntil;
+            if (!isHistoryRead) {
+                HistoryRecord version = next.getFirst();
+                lastTraced = version;
+                if (!version.isLoser() && !traced.contains(version.entry())) {
+                    traced.add(version.entry());
+                    read += catalog.read(view -> trace(view, version.entry()));
+                }
+            }
+        }
+        return isHistoryRead;
+    }
+
+    /// Adds the old versions of one entry. The records are visited newest first, because only a move or a
+    /// deletion records the path that the versions before it had.
+    ///
+    /// @return the number of records that were read
+    private int trace(Catalog.View view, EntryId id) {
+        List<HistoryRecord> records = new ArrayList<>(view.oldVersions(id));
+        Optional.ofNullable(view.entry(id)).flatMap(view::latest).ifPresent(records::add);
+        RelativePath path = view.path(id);
+        boolean isReleased = false;
+        for (HistoryRecord record : records.reversed()) {
+            boolean isMissed =
+                    !record.isCurrent() && supersededAt(record) > sinceIndex && supersededAt(record) <= journalSince;
+            if (isMissed && !isReleased && path != null && record.state().isPresent()) {
+                HistoryRecord.State old = record.state().get();
+                addSuperseded(path, old.content(), old.attributes());
+            }
+            if (restorable != null && record.state().isPresent()) {
+                restorable.add(checksum(id, record.state().get().content()));
+            }
+            // A file that became ignored has to stay in the folder, so its last version is not outdated.
+            isReleased = record.state().isEmpty() && view.isReleased(id);
+            path = record.path().orElse(path);
+        }
+        return records.size();
+    }
+
+    private static long supersededAt(HistoryRecord record) {
+        return record.superseded().orElseThrow().by().logIndex();
     }
 
     /// Adds the next batch of files below moved directories to [#carried].
@@ -119,7 +219,7 @@ final class OutdatedFiles {
                 if (child.content().isDirectory()) {
                     unlisted.add(child.id());
                 } else {
-                    carried.add(checksum(RelativePath.ROOT.child(child.name()), child.content(), child.attributes()));
+                    carried.add(checksumByName(child.name(), child.content(), child.attributes()));
                 }
             }
             read += children.size();
@@ -130,16 +230,22 @@ final class OutdatedFiles {
         return listing == null && unlisted.isEmpty();
     }
 
-    /// Returns the checksum that identifies a version of a file or directory. A file is identified by its name
-    /// rather than its path, because its ancestors may have been moved. Its mtime is rounded down to whole
-    /// seconds, because backups may not preserve more.
+    /// Returns the checksum that identifies a version of a file or directory at a path. The mtime of a file is
+    /// rounded down to whole seconds, because backups may not preserve more.
     private static long checksum(RelativePath path, Content content, Attributes attributes) {
-        Checksum checksum = new Checksum().add(content);
+        Checksum checksum = new Checksum().add(content).add(path.toBytes());
         return content.isDirectory()
-                ? checksum.add(path.toBytes()).value()
-                : checksum.add(path.name().bytes())
-                        .add(Math.floorDiv(attributes.mtimeNanos(), SECOND_NANOS))
+                ? checksum.value()
+                : checksum.add(Math.floorDiv(attributes.mtimeNanos(), SECOND_NANOS))
                         .value();
+    }
+
+    private static long checksum(EntryId id, Content content) {
+        return new Checksum().add(content).add(id.value()).value();
+    }
+
+    private static long checksumByName(Name name, Content content, Attributes attributes) {
+        return checksum(RelativePath.ROOT.child(name), content, attributes);
     }
 
     private static long movedAway(RelativePath directory) {
@@ -185,17 +291,30 @@ final class OutdatedFiles {
     /// backup.
     private boolean isOutdated(Step.ProposedChange proposed) {
         if (proposed.change().first() instanceof Change.Put put) {
-            RelativePath path = put.entryPath().path();
-            long checksum = checksum(path, put.content(), put.attributes());
             return disk(proposed.agreed().getFirst()) != null
                     && (put.entry().isEmpty() || hasNewerBase(proposed, put))
-                    && (superseded.contains(checksum)
-                            || ((put.content().isDirectory() || carried.contains(checksum))
-                                    && isInMovedDirectory(path)));
+                    && isFormerVersion(put);
         }
         boolean isDeletion = Outcomes.kind(proposed.change()) == ProposalRecord.Effect.DELETE;
         return proposed.agreed().stream()
                 .anyMatch(record -> isDeletion ? isRecordedBefore(record) : isNewer(record, lastChange(record.id())));
+    }
+
+    /// Returns whether the cluster had this version at this path, and has changed or moved it since. A match by
+    /// name is enough only if the directory was moved, or if the folder index knows the file. Otherwise the file
+    /// may be a new copy in another directory, such as a file of a release that was unpacked from an archive.
+    private boolean isFormerVersion(Change.Put put) {
+        RelativePath path = put.entryPath().path();
+        if (superseded.contains(checksum(path, put.content(), put.attributes()))) {
+            return true;
+        }
+        if (put.content().isDirectory()) {
+            return isInMovedDirectory(path);
+        }
+        long byName = checksumByName(path.name(), put.content(), put.attributes());
+        return isInMovedDirectory(path)
+                ? supersededNames.contains(byName) || carried.contains(byName)
+                : supersededNames.contains(byName) && put.entry().isPresent();
     }
 
     private boolean isRecordedBefore(IndexRecord record) {
@@ -256,6 +375,11 @@ final class OutdatedFiles {
     /// Frees the temporary disk space that this object uses in the folder index.
     void close() {
         superseded.clear();
+        supersededNames.clear();
+        traced.clear();
+        if (restorable != null) {
+            restorable.clear();
+        }
         carried.clear();
         unlisted.clear();
         discarded.clear();

@@ -1,5 +1,6 @@
 package dev.lockstep.replication.replica.recovery;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
@@ -11,6 +12,7 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.HistoryNotes;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.replica.core.FolderStores;
+import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -46,6 +48,8 @@ public final class FolderAge {
     /// disks that were checked since the node started.
     private final Map<Long, Long> expected = new HashMap<>();
 
+    private boolean isJoiner;
+
     /// A disk that is older than the folder index.
     ///
     /// @param logIndex the log index up to which the disk has all commits
@@ -69,6 +73,13 @@ public final class FolderAge {
 
     public NodeId node() {
         return node;
+    }
+
+    /// Declares that this node has joined an existing cluster. If the node has no index records yet, the files in
+    /// its folder are then of unknown age, even without a note. They may be a copy of an old backup, so the folder
+    /// counts as older than every commit. Call this before the first [#check].
+    public void markAsJoiner() {
+        isJoiner = true;
     }
 
     /// Returns the disks that were found to be older than the index, by device number.
@@ -99,13 +110,37 @@ public final class FolderAge {
         Optional<Note> own = note.filter(one -> one.node().equals(node.value()));
         expected.put(device, generation.orElse(0));
         if (generation.isEmpty()) {
-            note.ifPresent(one -> older.put(device, new Older(top, one.logIndex(), false)));
+            if (note.isPresent()) {
+                older.put(device, new Older(top, note.get().logIndex(), false));
+            } else if (isJoiner && hasFilesFromBeforeJoin(top)) {
+                older.put(device, new Older(top, 0, false));
+                // The index gets its first records now, so only the note can reveal this state after a restart.
+                boolean _ = write(top, 0, 0);
+            }
         } else if ((isFirst || own.isPresent()) && own.map(Note::generation).orElse(0L) < generation.getAsLong()) {
             // The disk is outdated. At the first check, a disk also counts as outdated if its generation
             // number is missing or belongs to another node. Later checks ignore those two cases, because
             // `rsync -X` may have overwritten the extended attribute.
             older.put(device, new Older(top, note.map(Note::logIndex).orElse(0L), true));
         }
+    }
+
+    /// A disk inside the folder is found only by the first scan, so it has the state of the folder's top.
+    private boolean hasFilesFromBeforeJoin(RelativePath top) {
+        if (!top.isRoot()) {
+            Older folder = older.get(Inode.ROOT.device());
+            return folder != null && !folder.isRecorded();
+        }
+        return index.entries() == 0 && Io.orElse(this::hasFiles, false);
+    }
+
+    private boolean hasFiles() throws IOException {
+        boolean[] isEmpty = {true};
+        root.forEachItem(RelativePath.ROOT, item -> {
+            isEmpty[0] = item.isNameable() && item.name().equals(FolderRoot.HIDDEN.name());
+            return isEmpty[0];
+        });
+        return !isEmpty[0];
     }
 
     /// Reads the extended attribute with a disk's generation number. Returns empty if the attribute is missing,

@@ -5,10 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.records.HistoryLimits;
+import dev.lockstep.replication.replica.FolderReplica;
 import dev.lockstep.replication.replica.SoloFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +31,7 @@ final class OlderDisksTest {
             Map.of("created", "new", "edited", "new", "kept", "same", "moved/to", "text");
     private static final Map<String, String> OLD =
             Map.of("deleted/file", "old", "edited", "old", "kept", "same", "from", "text");
+    private static final HistoryLimits LIMITS = new HistoryLimits(4, 100, 100);
 
     @TempDir
     private Path home;
@@ -33,7 +40,7 @@ final class OlderDisksTest {
 
     @BeforeEach
     void makeBackupAndGoOn() throws Exception {
-        solo = new SoloFolder(home);
+        solo = new SoloFolder(home, LIMITS);
         Files.createDirectory(solo.folder.resolve("deleted"));
         for (Map.Entry<String, String> file : OLD.entrySet()) {
             Files.writeString(solo.folder.resolve(file.getKey()), file.getValue());
@@ -256,6 +263,110 @@ final class OlderDisksTest {
     void restoredFolderCatchesUpEvenIfTheFileIndexIsLost() throws Exception {
         restoreWhileStopped();
         solo.records.clear(new byte[0]);
+
+        solo.start();
+
+        assertThat(solo.files()).isEqualTo(CURRENT);
+    }
+
+    /// Directories have no history, so they displace only the records of the journal.
+    private void overflowJournal() throws IOException {
+        long logIndex = solo.logIndex();
+        while (solo.catalog.read(Catalog.View::oldestMoment) <= logIndex) {
+            solo.peerMakesDirectory("brief");
+            solo.peerDeletes("brief");
+        }
+        solo.awaitSettled();
+        solo.pass(Duration.ofSeconds(6));
+    }
+
+    @Test
+    void historyIdentifiesOutdatedFilesOfASnapshotThatIsOlderThanTheJournal() throws Exception {
+        overflowJournal();
+        restoreWhileStopped();
+        Files.writeString(solo.folder.resolve("kept"), "edited here");
+        solo.launch();
+        assertHalts();
+
+        solo.replica().repairs().restoreMissing();
+        solo.awaitSettled();
+
+        assertThat(solo.files())
+                .isEqualTo(Map.of("created", "new", "edited", "new", "kept", "edited here", "moved/to", "text"));
+        assertThat(solo.folder.resolve("deleted")).doesNotExist();
+    }
+
+    /// A release that is unpacked from an archive has the names, contents and mtimes of the previous release.
+    @Test
+    void newFileIsKeptIfAnEqualFileWasDeletedInAnotherDirectory() throws Exception {
+        restoreWhileStopped();
+        Path copy = Files.createDirectory(solo.folder.resolve("next")).resolve("file");
+        Files.copy(solo.folder.resolve("deleted/file"), copy, StandardCopyOption.COPY_ATTRIBUTES);
+        solo.records.clear(new byte[0]);
+
+        solo.start();
+
+        assertThat(solo.files()).containsEntry("next/file", "old").doesNotContainKey("deleted/file");
+    }
+
+    /// Restores the folder as `rsync -a` does on a reinstalled server, which then joins the cluster.
+    private void reinstall() throws Exception {
+        restoreWhileStopped();
+        Files.getFileAttributeView(solo.folder, UserDefinedFileAttributeView.class)
+                .delete("lockstep.age");
+        solo.records.clear(new byte[0]);
+        Files.delete(solo.state
+                .resolve("history")
+                .resolve(SoloFolder.file("old").digest().toString()));
+        solo.beforeStart = FolderReplica::markAsJoiner;
+    }
+
+    @Test
+    void joiningWithACopyOfAnOldFolderMovesOutdatedFilesToTheHistory() throws Exception {
+        reinstall();
+        long logIndex = solo.logIndex();
+
+        solo.start();
+
+        assertThat(solo.files()).isEqualTo(CURRENT);
+        assertThat(solo.folder.resolve("deleted")).doesNotExist();
+        assertThat(solo.logIndex()).isEqualTo(logIndex);
+        assertThat(solo.contents().has(SoloFolder.file("old").digest())).isTrue();
+    }
+
+    @Test
+    void joiningKeepsFilesThatDifferFromEveryOldVersionInContentOrTime() throws Exception {
+        reinstall();
+        Files.writeString(solo.folder.resolve("edited"), "edited here");
+        Files.setLastModifiedTime(solo.folder.resolve("deleted/file"), FileTime.fromMillis(0));
+
+        solo.start();
+
+        assertThat(solo.files()).containsEntry("deleted/file", "old").containsEntry("edited", "new");
+        assertThat(solo.conflictCopies()).map(Entry::content).containsExactly(SoloFolder.file("edited here"));
+    }
+
+    /// The journal still lists the version, but `lockstep restore` could not bring it back.
+    @Test
+    void joiningKeepsAnOutdatedFileThatTheHistoryNoLongerRecords() throws Exception {
+        for (int edit = 0; edit < LIMITS.perEntryMax(); edit++) {
+            solo.peerEdits("edited", "edit " + edit);
+        }
+        solo.peerEdits("edited", "new");
+        solo.awaitSettled();
+        reinstall();
+
+        solo.start();
+
+        assertThat(solo.conflictCopies()).map(Entry::content).containsExactly(SoloFolder.file("old"));
+    }
+
+    @Test
+    void interruptedJoinStillRecognizesOutdatedFiles() throws Exception {
+        reinstall();
+        solo.launchBehind();
+        solo.until(() -> solo.recorded("kept") != null);
+        solo.stopInOrder();
 
         solo.start();
 
