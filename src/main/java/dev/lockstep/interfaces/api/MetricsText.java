@@ -248,7 +248,7 @@ final class MetricsText {
         return List.of(
                 gauge(
                         "lockstep_undone_changes",
-                        "Number of local changes that this read-only node has reverted since startup",
+                        "Number of local changes that this node has reverted since startup",
                         undone.changes()),
                 gauge("lockstep_undone_files", "Number of saved copies of reverted files", undone.files()),
                 gauge("lockstep_undone_bytes", "Total size of the saved copies of reverted files", undone.bytes()),

@@ -235,6 +235,7 @@ final class MemberFindings {
         addIfReported(
                 FindingCode.CHANGES_REVERTED,
                 node + " has reverted local changes.",
-                "Make changes on a node that is allowed to write, or list these files in .lockstepignore.");
+                "Run lockstep journal to find the undone versions. If the node is a reader, make changes on a server,"
+                        + " or list these files in .lockstepignore.");
     }
 }

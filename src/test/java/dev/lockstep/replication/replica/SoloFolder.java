@@ -31,6 +31,7 @@ import dev.lockstep.cluster.catalog.store.MemoryStore;
 import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.UndoneFiles;
+import dev.lockstep.disk.content.UndoneUsage;
 import dev.lockstep.disk.folder.Durability;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.Location;
@@ -145,6 +146,7 @@ public final class SoloFolder {
     private @Nullable FolderReplica replica;
     private @Nullable ContentStore contents;
     private @Nullable Scrub scrub;
+    private @Nullable UndoneUsage undoneUsage;
     private long waitBeganNanos = loop.nowNanos();
     private long tickNanos;
     private long incarnation;
@@ -265,13 +267,15 @@ public final class SoloFolder {
         Transfer.Reach reach =
                 new Transfer.Reach(() -> List.of(SELF), Optional::empty, alone, new NetworkLinks(System::nanoTime));
         Transfer transfer = new Transfer(SELF, reach, Optional.empty(), stored, Transfer.Threads.virtual());
+        UndoneFiles copies = new UndoneFiles(root, stateRoot, stored, wallClock);
+        undoneUsage = copies.use();
         FolderStores stores = new FolderStores(
                 catalog,
                 index,
                 root,
                 new Location(stateRoot, ContentStore.STAGED, false),
                 stored,
-                new UndoneFiles(root, stateRoot, stored, wallClock),
+                copies,
                 new Durability(List.of(root, stateRoot), loop::nowNanos, () -> {}, lostWrites::set));
         ClusterLink link = new ClusterLink(
                 "solo",
@@ -504,6 +508,11 @@ public final class SoloFolder {
                 .flatMap(line -> line.state().stream())
                 .map(HistoryRecord.State::content)
                 .toList();
+    }
+
+    /// Returns the reverted changes that a node would report in its status.
+    public UndoneUsage.UndoneChanges undoneChanges() {
+        return Objects.requireNonNull(undoneUsage).changes();
     }
 
     private CompletableFuture<Long> propose(Bytes command) {

@@ -701,7 +701,7 @@ public final class AfterPowerLoss {
             if (!undone.keep(written, UndoneCodec.encode(written))) {
                 return false;
             }
-
+            undone.use().undid(file.path());
             log.atWarn()
                     .addKeyValue("path", file.path())
                     .log("reverting a file that was written just before the power loss;"

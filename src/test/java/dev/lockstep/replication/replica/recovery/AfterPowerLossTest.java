@@ -75,6 +75,9 @@ final class AfterPowerLossTest {
         solo.until(() -> !solo.undone(path).isEmpty());
         assertThat(solo.undone(path)).containsExactly(SoloFolder.file(text));
         assertThat(Verified.isWhole(solo.contents(), SoloFolder.file(text))).isTrue();
+        assertThat(solo.undoneChanges().count())
+                .as("reverted changes in the status")
+                .isPositive();
     }
 
     /// @param change the kind of change. It is made while proposals are blocked, and is on disk well before the
