@@ -62,6 +62,7 @@ paths:
             ETag: {$ref: '#/components/headers/ETag'}
             Lockstep-Index: {$ref: '#/components/headers/Lockstep-Index'}
             Lockstep-Kind: {$ref: '#/components/headers/Lockstep-Kind'}
+            Lockstep-Older-Image: {$ref: '#/components/headers/Lockstep-Older-Image'}
           content: {application/octet-stream: {}}
         '206':
           description: The requested byte range
@@ -1477,6 +1478,7 @@ components:
     Lockstep-Mode: {schema: {type: string}, description: 'Only for a request with `Lockstep-Mirror`: the octal mode and the URL-encoded group that describe who can use the directory, given its parents in the folder'}
     ETag: {schema: {type: string}, description: 'The revision, in quotes'}
     Lockstep-Kind: {schema: {type: string, enum: [file, symlink]}, description: 'The type of the entry. For a symlink, the response body is the target of the link'}
+    Lockstep-Older-Image: {schema: {type: string}, description: 'Only with `at`, for a SQLite database that may be older than requested: `TIME NODE`, followed by `substitute` if the image of that log index is no longer available. See the schema `OlderImage`'}
     Lockstep-Unplaced: {schema: {type: integer}, description: The number of files that this node cannot write}
   requestBodies:
     Empty:
@@ -1731,6 +1733,18 @@ components:
         disputed: {type: integer, description: 'The number of files that will be left unchanged, because another node changed them later'}
         directories: {type: object, additionalProperties: {type: integer}, description: The same counts for directories}
         some: {type: object, additionalProperties: {type: array, items: {type: string}}, description: The first few paths for each of the counts}
+        olderImages: {type: array, items: {$ref: '#/components/schemas/OlderImage'}, description: The databases that will be older than requested}
+    OlderImage:
+      description: >-
+        The image of a SQLite database that is delivered for an earlier point in time. If the request gives a log index,
+        only substitutes are listed. If it gives a time, every image is, because it lacks the transactions between its
+        own time and the requested one.
+      type: object
+      properties:
+        path: {type: string}
+        time: {type: string, description: When the image was taken}
+        node: {type: string, description: The node on which the database was written}
+        isSubstitute: {type: boolean, description: 'Whether the image of that log index is no longer available, so that an older one takes its place'}
     RewindProgress:
       type: object
       properties:
@@ -1738,6 +1752,7 @@ components:
         of: {type: integer}
         left: {type: array, items: {$ref: '#/components/schemas/Problem'}, description: The entries that were left unchanged. Present only in the last line}
         undo: {type: integer, description: 'The value of `to` that undoes this rewind. Present only in the last line'}
+        olderImages: {type: array, items: {$ref: '#/components/schemas/OlderImage'}, description: The databases that are older than requested. Present only in the last line}
         error: {type: string, description: The reason why the rewind was interrupted. Present only in the last line}
     Conflicts:
       type: object

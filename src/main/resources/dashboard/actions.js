@@ -36,6 +36,7 @@ export async function download(listing, entries) {
     const [first] = entries;
     if (entries.length === 1 && !isDirectory(first)) {
         save(folder.download(directory + first.name, !past && first.revision, past), first.name);
+        if (past) await folder.checkImage(directory + first.name, past);
         return;
     }
     const chosen = new Set(entries);

@@ -58,7 +58,7 @@ function spread({ heldBy }) {
 }
 
 const downloadLink = ({ path, entry, past }) =>
-    html`<a class="button main" href=${folder.download(path, !past && entry.revision, past)} download=${entry.name}>Download</a>`;
+    html`<a class="button main" href=${folder.download(path, !past && entry.revision, past)} download=${entry.name} @click=${() => past && attempt(() => folder.checkImage(path, past))}>Download</a>`;
 
 const symbol = (label, which, run) =>
     html`<button class="quiet icon" aria-label=${label} title=${label} aria-disabled=${!run} @click=${() => run?.()}>${icon(which)}</button>`;

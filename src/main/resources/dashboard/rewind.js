@@ -2,7 +2,7 @@
 import { html, nothing } from './lit-html.js';
 import { count, day, link, many, minute, moment, versionsLink } from './format.js';
 import { crumbs, name, whyNot } from './parts.js';
-import { attempt, closeButton, confirm, drawDialog, open as openDialog, say, sentence } from './dialog.js';
+import { attempt, closeButton, confirm, drawDialog, olderImage, open as openDialog, say, sentence } from './dialog.js';
 import { calmly, draw, hasMajority, mayChange, now, state } from './state.js';
 import { deletions, during } from './deleted.js';
 import { get, post } from './api.js';
@@ -36,7 +36,7 @@ let problem = null;
 let plan = null;
 let node = '';
 let keepNew = true;
-/** The result of the last rewind performed on this screen, as `{text, left, undo}`. */
+/** The result of the last rewind performed on this screen, as `{text, left, olderImages, undo}`. */
 let made = null;
 
 const iso = millis => new Date(millis).toISOString();
@@ -257,17 +257,21 @@ const all = () => (returning() ? many(returning(), 'file') : 'the directories');
 
 async function make() {
     const [path, time] = [directory, chosenTime()];
+    // The request names a log index, so only the plan knows which images are older than a selected time.
+    const planned = plan.olderImages ?? [];
     const wish = { to: String(plan.at), now: plan.now, node: node || null, keepNew: keepNew || !!problem };
     const work = one => during(path || state.cluster.folder, 2, onDone => folder.rewind(path, one, onDone));
-    const { left, back } = await work(wish);
-    const text = `${path || 'The folder'} is as it was ${time ? moment(time) : 'then'}.`;
+    const { left, olderImages: substitutes = [], back } = await work(wish);
+    const isReported = image => [...left, ...substitutes].some(one => one.path === image.path);
+    const olderImages = [...substitutes, ...planned.filter(image => !isReported(image))];
+    const text = `${path || 'The folder'} is as it was ${time ? moment(time) : 'then'}${olderImages.length ? ', except for databases' : ''}.`;
     const undo = async () => {
         await work(back);
         made = null;
         readLine(range, false);
         say('Undone: everything is as it was before.');
     };
-    made = { text, left, undo };
+    made = { text, left, olderImages, undo };
     location.hash = link('history', path);
     readLine(range, false);
     say(text);
@@ -317,8 +321,8 @@ const changes = () =>
                               ${KINDS.map(kind)}
                           </tbody>
                       </table>
-                      ${problem || (isSame() && !plan.gone) ? html`<p class="hint">${problem ?? 'Nothing has changed since that time.'}</p>` : nothing}
-                      ${whyNot()}
+                      ${problem || (isSame() && !plan.gone && !plan.olderImages?.length) ? html`<p class="hint">${problem ?? 'Nothing has changed since that time.'}</p>` : nothing}
+                      ${plan.olderImages?.map(olderImage)} ${whyNot()}
                       <footer class="bar">
                           ${plan.gone ? html`<label class="check"><input type="checkbox" .checked=${!keepNew} @change=${chooseKeep} /> Delete files created since then</label>` : html`<span></span>`}
                           <span class="acts"
@@ -363,6 +367,7 @@ const chooseTime = event => event.target.value && onMove(Date.parse(event.target
 /** Shows the result until the user navigates away, so that there is enough time to check it and to undo it. */
 const result = () =>
     html`<p class="past"><b>${made.text}</b><button @click=${() => attempt(made.undo)}>Undo</button></p>
+        ${made.olderImages.map(olderImage)}
         ${made.left.length ? html`<p>These files were not changed:</p>` : nothing}
         <ul class="met">
             ${made.left.map(one => html`<li>${name(one.path)}<small>${one.reason}</small></li>`)}

@@ -95,20 +95,20 @@ final class DatabaseSimulationTest {
     }
 
     @Test
-    void historyKeepsFewImagesAndAnEarlierTimeFindsOneOfThem() {
+    void historyKeepsEveryRecentImageAndAnEarlierTimeFindsItsOwn() {
         Catalog catalog =
                 new Catalog(played(1, List.of(at(0, writes(1, 60)))).machine(2).catalogStore());
 
         List<HistoryRecord> history = catalog.read(view -> view.history(DatabaseProgram.MAIN, 100));
 
-        assertThat(history).hasSize(5).noneMatch(HistoryRecord::isUnfinished);
+        assertThat(history).hasSize(14).noneMatch(HistoryRecord::isUnfinished);
         try (Workspace.Scope scope =
                 new FolderIndex(new MemoryIndexStore()).workspace().scope()) {
             Optional<Entry> earlier =
                     catalog.walk(view -> view.before(history.get(3).revision().logIndex() - 1, null, scope)
                             .view()
                             .find(DatabaseProgram.MAIN));
-            assertThat(earlier.map(Entry::revision)).contains(history.getLast().revision());
+            assertThat(earlier.map(Entry::revision)).contains(history.get(4).revision());
         }
     }
 

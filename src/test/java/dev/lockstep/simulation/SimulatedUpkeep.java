@@ -20,6 +20,7 @@ import dev.lockstep.history.query.LogProgress;
 import dev.lockstep.history.retention.HistoryKeeper;
 import dev.lockstep.history.retention.HistoryPeriods;
 import dev.lockstep.history.retention.HolderCount;
+import dev.lockstep.history.retention.MarkNotes;
 import dev.lockstep.history.retention.Redundancy;
 import dev.lockstep.history.retention.StagedSweep;
 import dev.lockstep.history.retention.WitnessStore;
@@ -65,6 +66,7 @@ final class SimulatedUpkeep {
     private final HolderSurvey survey;
     private final VoterSlots seats;
     private final HistoryPeriods periods;
+    private final MarkNotes marks;
     private final ErasureLoop erasures;
     private OptionalLong caughtUpIndex = OptionalLong.empty();
 
@@ -95,6 +97,7 @@ final class SimulatedUpkeep {
                 sinceNanos -> Duration.between(Instant.ofEpochSecond(0, sinceNanos), machine.instant());
         this.keeper = new HistoryKeeper(sources, stores.index(), new LogProgress(0), retention, machine, age);
         this.periods = new HistoryPeriods(process.catalog(), consensus, retention, machine, age);
+        this.marks = new MarkNotes(process.catalog(), consensus, search::open);
         this.erasures = new ErasureLoop(
                 new ErasingMember(
                         machine.member(), stores, process.replica(), consensus, search, simulation.time()::nowNanos),
@@ -146,6 +149,7 @@ final class SimulatedUpkeep {
                                 .orElse(false));
         repeat(Duration.ofMillis(1), () -> {
             periods.round();
+            marks.round();
             return keeper.work();
         });
         process.contents().mover().ifPresent(mover -> repeat(Duration.ofMillis(1), mover::round));

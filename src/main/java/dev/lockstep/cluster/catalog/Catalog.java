@@ -354,6 +354,12 @@ public final class Catalog implements AutoCloseable {
             return new HistoryReader(records).oldVersions(id);
         }
 
+        /// Visits the history records of an entry that are not older than a revision, oldest first, until the
+        /// visitor returns false. The record of the current revision comes last.
+        public void scanHistory(EntryId id, Revision from, Predicate<HistoryRecord> visitor) {
+            new HistoryReader(records).scan(id, from, entry(id), visitor);
+        }
+
         /// Returns how the current content of a file was written, for example by appending.
         public Provenance provenance(Entry live) {
             return latest(live)
@@ -470,6 +476,10 @@ public final class Catalog implements AutoCloseable {
 
         public LockTable locks() {
             return new LockTable(records);
+        }
+
+        public MarkTable marks() {
+            return new MarkTable(records);
         }
 
         public CredentialTable credentials() {
@@ -621,6 +631,7 @@ public final class Catalog implements AutoCloseable {
             }
             case Command.SwapLock swap -> write(logIndex, new LockTable(store.records()).apply(swap, logIndex));
             case Command.SetCredential change -> write(logIndex, new CredentialTable(store.records()).apply(change));
+            case Command.NoteMarks marks -> write(logIndex, new MarkTable(store.records()).apply(marks));
             case Command.NoteRecovery(long id) -> put(logIndex, Keys.RECOVERY, Bytes.ofLong(id));
             case Command.StepRemoval step -> write(logIndex, VoterRemoval.apply(store.records(), step, logIndex));
             case Command.ChangeHistory(HistoryCommand history) -> changeHistory(logIndex, history);
@@ -748,6 +759,12 @@ public final class Catalog implements AutoCloseable {
         }
         commit(batch, summary);
         highestFormat = format;
+    }
+
+    /// Returns whether [ImageThinning] has removed a record since this catalog was opened or installed. The result
+    /// is not replicated. This method is thread-safe.
+    public boolean hasThinnedImages() {
+        return read(_ -> bounds.hasThinnedImages());
     }
 
     /// Returns whether an access control list may have any length. This method is thread-safe.

@@ -7,8 +7,6 @@ import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.records.CatalogName;
-import dev.lockstep.cluster.catalog.records.CommandCodec;
-import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.records.RecordCodec;
@@ -19,12 +17,12 @@ import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.SpillingMap;
 import dev.lockstep.disk.index.SpillingSet;
 import dev.lockstep.disk.index.Workspace;
-import dev.lockstep.disk.sqlite.DatabaseFiles;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The tree as it was at an earlier log index, or as it would be without the later changes of one node.
@@ -38,7 +36,6 @@ public final class CatalogAsOf {
     private final Catalog.View now;
     private final long since;
     private final boolean isThinned;
-    private final boolean hasImages;
     private final OldPermissions permissions;
 
     /// The entries that changed after the log index `since`. Each entry id maps to the position of the journal
@@ -56,7 +53,6 @@ public final class CatalogAsOf {
         this.now = now;
         this.since = since;
         this.permissions = new OldPermissions(now);
-        this.hasImages = now.format() >= CommandCodec.DATABASES;
         this.isThinned = since < now.journalSince();
         this.undone = scope.map(Codec.ENTRY, Codec.REVISION);
         this.names = scope.map(Codec.BYTES, Codec.ENTRY);
@@ -75,7 +71,24 @@ public final class CatalogAsOf {
     /// Returns a view of the earlier tree. Only the entries are reconstructed: the view still reports the current
     /// totals and the current history.
     public Catalog.View view() {
-        return new Catalog.View(new CachedEntries(new Undone()), now.summary());
+        return new Catalog.View(new CachedEntries(new Undone(UnaryOperator.identity())), now.summary());
+    }
+
+    /// Like [#view()], but the caller can replace the content of each entry that has changed since.
+    ///
+    /// @param replacement must not change the id, the parent or the name, and must be repeatable
+    public Catalog.View view(UnaryOperator<Entry> replacement) {
+        UnaryOperator<Bytes> encoded = stored -> {
+            Entry entry = RecordCodec.entry(stored);
+            Entry shown = replacement.apply(entry);
+            return shown.equals(entry) ? stored : RecordCodec.encode(shown);
+        };
+        return new Catalog.View(new CachedEntries(new Undone(encoded)), now.summary());
+    }
+
+    /// Returns the earlier log index.
+    public long logIndex() {
+        return since;
     }
 
     /// Returns the entries that changed after the earlier log index, sorted by id. Each entry id is paired with
@@ -182,42 +195,25 @@ public final class CatalogAsOf {
         if (stored == null) {
             throw new IllegalStateException("a record is missing from the journal");
         }
-        return Journal.before(stored)
-                .map(entry -> hasImages ? withKeptImage(entry) : entry)
-                .map(permissions::completed)
-                .orElse(null);
-    }
-
-    /// Replaces an image that [ImageThinning] has removed by the last one before it.
-    private Bytes withKeptImage(Bytes stored) {
-        Entry entry = RecordCodec.entry(stored);
-        List<HistoryRecord> old = new ArrayList<>();
-        if (DatabaseFiles.mayBeDatabase(entry.content())
-                && now.records().get(Keys.history(entry.id(), entry.revision())) == null) {
-            old.addAll(new HistoryReader(now.records()).oldVersions(entry.id()));
-        }
-        int next = (int) old.stream()
-                .takeWhile(one -> one.revision().compareTo(entry.revision()) < 0)
-                .count();
-        if (next == 0 || next == old.size() || !old.get(next).isDatabase()) {
-            return stored;
-        }
-        HistoryRecord.State kept = old.get(next - 1).state().orElseThrow();
-        return RecordCodec.encode(entry.holding(
-                kept.content(),
-                entry.attributes().modifiedAt(kept.attributes().mtimeNanos()),
-                kept.contentRevision(),
-                entry.changed()));
+        return Journal.before(stored).map(permissions::completed).orElse(null);
     }
 
     /// A view of the catalog's records in which each changed entry has its earlier state and name.
     private final class Undone implements OrderedStore.Records {
+        private final UnaryOperator<Bytes> replacement;
+
+        Undone(UnaryOperator<Bytes> replacement) {
+            this.replacement = replacement;
+        }
+
         @Override
         public @Nullable Bytes get(Bytes key) {
             return switch (key.at(0)) {
                 case Keys.ENTRY -> {
                     Revision line = undone.get(Keys.id(key));
-                    yield line == null ? now.records().get(key) : before(line);
+                    yield line == null
+                            ? now.records().get(key)
+                            : Optional.ofNullable(before(line)).map(replacement).orElse(null);
                 }
                 case Keys.CHILD -> child(key);
                 // A `LATEST` record describes the current revision, so it is hidden for an entry that is shown in

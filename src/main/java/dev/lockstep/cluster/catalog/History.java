@@ -32,6 +32,7 @@ final class History {
     private final Summary before;
     private final HistoryLimits limits;
     private final HistoryBounds bounds;
+    private final ImageThinning images;
     private long count;
 
     History(OrderedStore.Records stored, HistoryBounds bounds, Summary before) {
@@ -39,6 +40,7 @@ final class History {
         this.before = before;
         this.limits = bounds.limits();
         this.bounds = bounds;
+        this.images = new ImageThinning(records);
         this.count = before.history();
     }
 
@@ -123,6 +125,9 @@ final class History {
         }
         if (step.what().isEnd()) {
             records.delete(Keys.latest(step.entry()));
+            if (before != null && before.provenance().isDatabase()) {
+                images.end(step.entry());
+            }
             remember(step);
             return;
         }
@@ -135,16 +140,25 @@ final class History {
         Provenance provenance =
                 step.what() == HistoryRecord.What.CONFLICT_COPY ? written.basedOn(step.base()) : written;
         put(step.entry(), new HistoryCodec.Latest(step.now(), step.what(), step.by(), path, superseded, provenance));
-        if (superseded > limits.perEntryMax()) {
+        boolean sparesMarks = provenance.isDatabase() && format >= CommandCodec.NAMED_IMAGES;
+        if (superseded > limits.perEntryMax() && sparesMarks) {
+            Bytes key = images.displaced(step.entry(), limits.perEntryMax() / 2);
+            forget(key, required(records.get(key)));
+            bounds.noteThinnedImage();
+        } else if (superseded > limits.perEntryMax()) {
             forgetOne(step.entry(), held.isUnfinished());
         }
         if (provenance.isDatabase()) {
-            List<HistoryRecord> old = new HistoryReader(records).oldVersions(step.entry());
-            for (HistoryRecord image : ImageThinning.surplus(old, step.by().clockMillis())) {
-                Bytes key = Keys.history(image.entry(), image.revision());
-                forget(key, required(records.get(key)));
-            }
+            images.thin(step.entry(), step.by().clockMillis(), format, this::forgetImage);
+        } else if (held.isDatabase()) {
+            images.end(step.entry());
         }
+    }
+
+    private void forgetImage(HistoryRecord image) {
+        Bytes key = Keys.history(image.entry(), image.revision());
+        forget(key, required(records.get(key)));
+        bounds.noteThinnedImage();
     }
 
     private void supersede(Entry entry, HistoryCodec.Latest latest, HistoryStep step) {
@@ -254,10 +268,18 @@ final class History {
             Bytes key = recordKey(superseded);
             Bytes stored = required(records.get(key));
             bounds.thinned().addRecord(superseded);
-            if (new FrequentSaves(records).includes(HistoryCodec.history(key, stored))) {
+            HistoryRecord record = HistoryCodec.history(key, stored);
+            if (new FrequentSaves(records).includes(record) && !isMarkedImage(record)) {
                 forget(key, stored);
             }
         }
+    }
+
+    /// A version that was restored is not labeled as an image, so the current version is checked too.
+    private boolean isMarkedImage(HistoryRecord record) {
+        HistoryCodec.@Nullable Latest latest = latest(record.entry());
+        return (record.isDatabase() || (latest != null && latest.provenance().isDatabase()))
+                && new MarkTable(records).names(record);
     }
 
     private void forgetOldest(long surplus, int format) {

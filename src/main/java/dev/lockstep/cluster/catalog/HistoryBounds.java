@@ -36,6 +36,7 @@ final class HistoryBounds {
     private final ThinnedHistory thinned;
     private final History.Oldest oldest = new History.Oldest();
     private PeakSizes peaks;
+    private volatile boolean hasThinnedImages;
 
     HistoryBounds(HistoryLimits limits, OrderedStore.Records records) {
         this.limits = limits;
@@ -53,6 +54,15 @@ final class HistoryBounds {
 
     History.Oldest oldest() {
         return oldest;
+    }
+
+    void noteThinnedImage() {
+        hasThinnedImages = true;
+    }
+
+    /// See [Catalog#hasThinnedImages]. Any thread may call this.
+    boolean hasThinnedImages() {
+        return hasThinnedImages;
     }
 
     boolean isSizedByPeak() {

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads history records from the catalog's key-value store.
@@ -110,6 +111,17 @@ final class HistoryReader {
                 Keys.afterHistory(id),
                 (key, stored) -> lines.add(HistoryCodec.history(key, stored)));
         return lines;
+    }
+
+    void scan(EntryId id, Revision from, @Nullable Entry live, Predicate<HistoryRecord> visitor) {
+        boolean[] continues = {true};
+        records.scan(Keys.history(id, from), Keys.afterHistory(id), (key, stored) -> {
+            continues[0] = visitor.test(HistoryCodec.history(key, stored));
+            return continues[0];
+        });
+        if (continues[0] && live != null) {
+            boolean _ = current(live).filter(visitor).isPresent();
+        }
     }
 
     List<HistoryRecord> superseded(@Nullable HistoryRecord after, int limit) {

@@ -18,6 +18,7 @@ public final class FileRevision implements AutoCloseable {
     private final RelativePath path;
     private final Revision revision;
     private final Content content;
+    private final Optional<ChosenImage> image;
     private final ContentSearch search;
     private @Nullable OpenContent open;
 
@@ -32,10 +33,12 @@ public final class FileRevision implements AutoCloseable {
         WHOLE
     }
 
-    FileRevision(RelativePath path, Revision revision, Content content, ContentSearch search) {
+    FileRevision(
+            RelativePath path, Revision revision, Content content, Optional<ChosenImage> image, ContentSearch search) {
         this.path = path;
         this.revision = revision;
         this.content = content;
+        this.image = image;
         this.search = search;
     }
 
@@ -46,6 +49,11 @@ public final class FileRevision implements AutoCloseable {
 
     public Content content() {
         return content;
+    }
+
+    /// Describes the content if it is the image of a database that was chosen for an earlier point in time.
+    public Optional<ChosenImage> image() {
+        return image;
     }
 
     public boolean isSymlink() {

@@ -12,6 +12,7 @@ import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.CatalogAsOf;
 import dev.lockstep.cluster.catalog.NameHistory;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.catalog.records.Provenance;
@@ -215,25 +216,29 @@ public final class FolderHistory {
 
     private static ReadResult<FileRevision> found(
             RelativePath path, HistoryRecord.State state, long index, ContentSearch search) {
-        return new ReadResult.Found<>(index, new FileRevision(path, state.contentRevision(), state.content(), search));
+        return new ReadResult.Found<>(
+                index, new FileRevision(path, state.contentRevision(), state.content(), Optional.empty(), search));
     }
 
     /// Finds a file or symlink as it was at an earlier log index.
     public ReadResult<FileRevision> find(RelativePath path, long at, boolean isLocal)
             throws IOException, InterruptedException {
-        ReadResult<HistoryRecord.State> then = then(at, isLocal, view -> {
-            Optional<Entry> found = view.find(path);
+        return then(at, isLocal, (now, past) -> {
+            ImageChoice images = new ImageChoice(now, past, path, ImageChoice.Available.in(search));
+            Optional<Entry> found = images.view().find(path);
             if (found.isEmpty() && !path.isRoot()) {
                 return new ReadResult.Missing<>(path + " did not exist at log index " + at);
             }
             if (found.filter(entry -> entry.revision().logIndex() > at).isPresent()) {
                 return new ReadResult.Gone<>("the version of " + path + " at log index " + at + " is no longer known");
             }
-            return found.filter(entry -> !entry.content().isDirectory()).isEmpty()
-                    ? missing(path, found)
-                    : new ReadResult.Found<>(at, state(found.get()));
+            if (found.filter(entry -> !entry.content().isDirectory()).isEmpty()) {
+                return missing(path, found);
+            }
+            Entry file = found.get();
+            return new ReadResult.Found<>(
+                    at, new FileRevision(path, file.revision(), file.content(), images.chosen(file), search));
         });
-        return then.then(state -> found(path, state, at, search));
     }
 
     /// Finds a file by its path and digest. The path must have that content now, or must have had it at the log
@@ -262,30 +267,31 @@ public final class FolderHistory {
     /// caller must limit the number of concurrent calls, because each may need a few megabytes of heap.
     public <T> ReadResult<T> exactlyAt(long at, Function<Catalog.View, ReadResult<T>> reader) {
         try (Workspace.Scope scope = workspace.scope()) {
-            return catalog.walk(view -> asOf(view, at, Changes.firstWithoutGap(view) - 1, scope, reader));
+            return catalog.walk(view ->
+                    asOf(view, at, Changes.firstWithoutGap(view) - 1, scope, (_, past) -> reader.apply(past.view())));
         }
     }
 
+    @FunctionalInterface
+    private interface PastReader<T> {
+        ReadResult<T> read(Catalog.View now, CatalogAsOf past);
+    }
+
     private static <T> ReadResult<T> asOf(
-            Catalog.View view,
-            long at,
-            long oldest,
-            Workspace.Scope scope,
-            Function<Catalog.View, ReadResult<T>> reader) {
+            Catalog.View view, long at, long oldest, Workspace.Scope scope, PastReader<T> reader) {
         if (at < oldest) {
             return new ReadResult.Gone<>(Changes.unknown(oldest));
         }
         return at > view.appliedIndex()
                 ? new ReadResult.Missing<>("the log has not reached index " + at + " yet")
-                : reader.apply(view.before(at, null, scope).view());
+                : reader.read(view, view.before(at, null, scope));
     }
 
     private static HistoryRecord.State state(Entry entry) {
         return new HistoryRecord.State(entry.content(), entry.attributes(), entry.revision(), Provenance.NONE);
     }
 
-    private <T> ReadResult<T> then(long at, boolean isLocal, Function<Catalog.View, ReadResult<T>> reader)
-            throws InterruptedException {
+    private <T> ReadResult<T> then(long at, boolean isLocal, PastReader<T> reader) throws InterruptedException {
         if (readPoint.index(isLocal).isEmpty()) {
             return new ReadResult.NoQuorum<>();
         }
@@ -347,7 +353,8 @@ public final class FolderHistory {
 
     public ReadResult<Listing> list(RelativePath path, Excerpt excerpt, long at, boolean isLocal)
             throws InterruptedException {
-        return then(at, isLocal, view -> {
+        return then(at, isLocal, (_, past) -> {
+            Catalog.View view = past.view();
             Optional<Entry> found = view.find(path);
             return found.isEmpty() && !path.isRoot()
                     ? new ReadResult.Missing<>(path + " did not exist at log index " + at)

@@ -2,7 +2,7 @@
 /// ZIP archives. This package reads the catalog, fetches file contents from any node, and returns results for the
 /// API.
 ///
-/// May use `catalog`, `catalog.records`, `consensus`, `content`, `content.read`, `index`, `replica` and
+/// May use `catalog`, `catalog.records`, `consensus`, `content`, `content.read`, `index`, `replica`, `sqlite` and
 /// `transfer`.
 @NullMarked
 package dev.lockstep.history.query;

@@ -10,7 +10,6 @@ import dev.lockstep.disk.content.OldContent;
 import dev.lockstep.disk.content.OuterHistory;
 import dev.lockstep.disk.content.space.AvailableSpace;
 import dev.lockstep.disk.content.space.Reservations;
-import dev.lockstep.disk.index.DatabaseNotes;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.Workspace;
 import java.io.IOException;
@@ -71,7 +70,6 @@ final class Pruner implements AvailableSpace.Reclaimer {
     private final Catalog catalog;
     private final ContentStore store;
     private final Workspace workspace;
-    private final DatabaseNotes databases;
     private final PrunedVersions pruned;
     private final Supplier<Retention> configured;
     private final Holds holds;
@@ -138,7 +136,6 @@ final class Pruner implements AvailableSpace.Reclaimer {
         this.catalog = catalog;
         this.store = store;
         this.workspace = index.workspace();
-        this.databases = index.databases();
         this.pruned = new PrunedVersions(index.historyNotes());
         this.configured = configured;
         this.holds = holds;
@@ -265,7 +262,7 @@ final class Pruner implements AvailableSpace.Reclaimer {
                 Optional<OuterHistory> outer = store.outer();
                 otherDisk = outer.isPresent() && !outer.get().sharesDiskWith(store.room()) ? outer : Optional.empty();
                 removeOlderThan(keepsAll ? EVERYTHING.age() : retention.age());
-                if (!keepsAll && !databases.all().isEmpty()) {
+                if (!keepsAll && catalog.hasThinnedImages()) {
                     removeThinnedImages();
                 }
                 HistorySpace space = new HistorySpace(retention, catalog.read(Catalog.View::largestSize));

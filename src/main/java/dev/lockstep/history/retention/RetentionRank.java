@@ -19,23 +19,30 @@ import org.jspecify.annotations.Nullable;
 /// first. The rank depends only on the catalog and the current time, so all nodes prefer the same versions. From
 /// highest to lowest:
 ///
-/// 1. The last version before a file was deleted or changed. A more recent deletion or change ranks higher, so
+/// 1. The images of SQLite databases that a mark names. They outlast every other version of that mark.
+/// 2. The last version before a file was deleted or changed. A more recent deletion or change ranks higher, so
 ///    that the newest mistakes can be undone completely. Short-lived files come after the others, once many
 ///    files have been created since their deletion.
-/// 2. The last old version of a frequently saved (*busy*) file.
-/// 3. All other complete versions. The first version of each file is preferred, followed by versions that were
+/// 3. The last old version of a frequently saved (*busy*) file.
+/// 4. All other complete versions. The first version of each file is preferred, followed by versions that were
 ///    current at a *round* time (a timestamp that ends in many zero bits). An older version needs more such zero
 ///    bits to reach the same rank. The history of a constantly changing file therefore becomes sparser with age.
-/// 4. Partly written (*unfinished*) versions, unless the file has no complete version.
+/// 5. Partly written (*unfinished*) versions, unless the file has no complete version.
+/// 6. The other images of databases, ranked as in items 3 and 4. The last image of a database that was deleted or
+///    replaced by something else ranks like the last version of any file.
 final class RetentionRank {
     /// The lowest rank. It is given to a file content that has no history record, because users cannot request
     /// such a content.
     static final long NONE = 0;
 
-    private static final long UNFINISHED = NONE + 1;
     private static final int LAST_VERSION = 2 * Long.SIZE;
     private static final int LAST_OF_QUIET_FILE = 3 * LAST_VERSION;
+    private static final int MARKED_IMAGE = LAST_OF_QUIET_FILE + 2;
     private static final int TIME_BITS = 48;
+    private static final long UNFINISHED = 1L << TIME_BITS;
+
+    /// Shifting the result of `of` by this many bits puts it below [#UNFINISHED].
+    private static final int IMAGE_SHIFT = 8;
 
     /// A file counts as frequently saved ("busy") if it was saved this many times within the hour before its last
     /// change.
@@ -96,12 +103,20 @@ final class RetentionRank {
                 worth.accept(file.digest(), ofLast);
             }
             boolean isAnyWhole = lines.stream().anyMatch(RetentionRank::isWhole);
+            boolean isLiveImage = live != null && view.provenance(live).isDatabase();
+            boolean hasImages = isLiveImage || lines.stream().anyMatch(HistoryRecord::isDatabase);
             long before = NONE;
             for (int i = 0; i < lines.size(); i++) {
                 HistoryRecord line = lines.get(i);
                 long own = isAnyWhole && line.isUnfinished()
                         ? UNFINISHED
                         : i == last ? ofLast : of(line, i == 0 && last > 0, false, nowMillis);
+                if (hasImages && view.marks().names(line)) {
+                    own = ((long) MARKED_IMAGE << TIME_BITS)
+                            + line.superseded().orElseThrow().by().logIndex();
+                } else if (line.isDatabase() && !line.isLoser() && (i != last || isLiveImage)) {
+                    own = of(line, false, i == last, nowMillis) >> IMAGE_SHIFT;
+                }
                 // If a file was only appended to, its versions share one file on disk, and pruning the
                 // longest version removes them all. A longer version therefore gets at least the retention
                 // rank of the shorter versions.

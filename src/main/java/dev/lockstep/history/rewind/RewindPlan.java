@@ -1,6 +1,8 @@
 package dev.lockstep.history.rewind;
 
 import dev.lockstep.cluster.catalog.records.JournalLine;
+import dev.lockstep.history.query.ChosenImage;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param some a few example paths for each [Fate]. A directory that is restored or deleted as a whole is listed
 ///     without its entries
 /// @param growth the number of bytes by which the folder grows
+/// @param images the image that each SQLite database gets
 public record RewindPlan(
         long at,
         long now,
@@ -27,7 +30,8 @@ public record RewindPlan(
         Map<Fate, Integer> files,
         Map<Fate, Integer> directories,
         Map<Fate, List<String>> some,
-        long growth) {
+        long growth,
+        List<ChosenImage> images) {
     public enum Fate {
         /// The entry was deleted after the target point in time, and is restored.
         BACK,
@@ -58,6 +62,7 @@ public record RewindPlan(
         private final Map<Fate, Integer> files = new EnumMap<>(Fate.class);
         private final Map<Fate, Integer> directories = new EnumMap<>(Fate.class);
         private final Map<Fate, SequencedSet<String>> some = new EnumMap<>(Fate.class);
+        private final List<ChosenImage> images = new ArrayList<>();
         private final @Nullable Page page;
         private long growth;
         /// The number of files of the page's kind so far.
@@ -69,6 +74,14 @@ public record RewindPlan(
 
         void add(Fate kind, boolean isDirectory) {
             (isDirectory ? directories : files).merge(kind, 1, Integer::sum);
+        }
+
+        void add(ChosenImage image) {
+            images.add(image);
+        }
+
+        List<ChosenImage> images() {
+            return List.copyOf(images);
         }
 
         /// Moves a file from the count for `kind` to the count for [Fate#LOST].
@@ -105,7 +118,7 @@ public record RewindPlan(
         RewindPlan plan(long at, long now, Optional<JournalLine> last) {
             Map<Fate, List<String>> shown = new EnumMap<>(Fate.class);
             some.forEach((kind, paths) -> shown.put(kind, List.copyOf(paths)));
-            return new RewindPlan(at, now, last, Map.copyOf(files), Map.copyOf(directories), shown, growth);
+            return new RewindPlan(at, now, last, Map.copyOf(files), Map.copyOf(directories), shown, growth, images());
         }
     }
 }

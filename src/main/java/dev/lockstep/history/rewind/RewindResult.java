@@ -1,6 +1,7 @@
 package dev.lockstep.history.rewind;
 
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.history.query.ChosenImage;
 import java.util.List;
 
 /// The result of planning or performing a rewind.
@@ -10,7 +11,8 @@ public sealed interface RewindResult {
     /// @param done the number of entries that were returned to their earlier state
     /// @param left the entries that could not be rewound, up to [#LEFT_MAX]
     /// @param undo the log index to rewind to in order to undo this rewind
-    record Made(int done, int leftCount, List<Left> left, long undo) implements RewindResult {
+    /// @param images the image that each SQLite database has got
+    record Made(int done, int leftCount, List<Left> left, long undo, List<ChosenImage> images) implements RewindResult {
         static final int LEFT_MAX = 1_000;
     }
 

@@ -8,6 +8,7 @@ import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.cluster.catalog.CatalogAsOf;
 import dev.lockstep.disk.index.Cursor;
+import dev.lockstep.history.query.ImageChoice;
 import dev.lockstep.history.rewind.RewindPlan.Fate;
 import java.io.IOException;
 import java.util.Map;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class RewindSelection {
     private final Rewinder.Wish wish;
     private final CatalogAsOf past;
+    private final ImageChoice images;
     private final Catalog.View then;
     private final Catalog.View planned;
     private final Counterparts atPlan;
@@ -40,11 +42,13 @@ final class RewindSelection {
             Rewinder.Wish wish,
             RewindPlan.@Nullable Page page,
             CatalogAsOf past,
+            ImageChoice images,
             Catalog.View planned,
             BiPredicate<RelativePath, Boolean> ignored) {
         this.wish = wish;
         this.past = past;
-        this.then = past.view();
+        this.images = images;
+        this.then = images.view();
         this.planned = planned;
         this.atPlan = new Counterparts(then, planned);
         this.count = new RewindPlan.Count(page);
@@ -119,8 +123,14 @@ final class RewindSelection {
             count.add(kind, true);
             return true;
         }
-        if (isUnchanged
-                || (wish.isDeletedOnly() && kind != Fate.BACK)
+        if (isUnchanged) {
+            // A database that equals its substitute is not changed, but is not in the requested state either.
+            images.chosen(earlier)
+                    .filter(image -> image.isSubstitute() && isWanted(then.path(id), planned.path(id), earlier))
+                    .ifPresent(count::add);
+            return false;
+        }
+        if ((wish.isDeletedOnly() && kind != Fate.BACK)
                 || (seen == null && planned.isReleased(id))
                 || !isWanted(then.path(id), planned.path(id), earlier)) {
             return false;
@@ -131,6 +141,7 @@ final class RewindSelection {
         if (kind == Fate.OLDER && isSamePlace && past.hasLaterVersion(earlier)) {
             return skip(Fate.LOST, earlier);
         }
+        images.chosen(earlier).ifPresent(count::add);
         long before = successor.map(Entry::content).map(Content::fileBytes).orElse(0L);
         count.grow(earlier.content().fileBytes() - before);
         boolean needsContent =

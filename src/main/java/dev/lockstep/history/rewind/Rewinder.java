@@ -20,8 +20,11 @@ import dev.lockstep.history.edit.ContentPreparation;
 import dev.lockstep.history.edit.Edits;
 import dev.lockstep.history.edit.Prepared;
 import dev.lockstep.history.query.Changes;
+import dev.lockstep.history.query.ChosenImage;
 import dev.lockstep.history.query.DirectoryDeletion;
+import dev.lockstep.history.query.ImageChoice;
 import dev.lockstep.history.query.ReadPoint;
+import dev.lockstep.history.query.SavedMark;
 import dev.lockstep.history.rewind.RewindPlan.Fate;
 import dev.lockstep.replication.replica.FolderReplica;
 import dev.lockstep.replication.transfer.ContentSearch;
@@ -34,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -43,6 +47,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +66,7 @@ import org.slf4j.LoggerFactory;
 public final class Rewinder {
     /// The file in which `lockstep mark` stores named points in time. A rewind of the folder does not change this
     /// file.
-    static final RelativePath MARKS = RelativePath.of(".lockstepmarks");
+    static final RelativePath MARKS = RelativePath.of(SavedMark.FILE);
 
     /// The maximum number of pending changes of a rewind. The limit leaves capacity for other proposals.
     private static final int STEPS_MAX = 768;
@@ -162,13 +167,15 @@ public final class Rewinder {
 
     /// @param page the files to list in the plan, or null for a few examples of each kind
     public RewindResult plan(Wish wish, RewindPlan.@Nullable Page page) throws IOException, InterruptedException {
-        return with(wish, (past, planned, now, scope) -> {
-            RewindSelection selection = new RewindSelection(wish, page, past, planned, replica::isIgnored);
+        return with(wish, (past, images, planned, now, scope) -> {
+            RewindSelection selection = new RewindSelection(wish, page, past, images, planned, replica::isIgnored);
             LostContents lost = new LostContents(selection.count());
             previewed = Optional.empty();
             entries.clear();
             selection.select(entries::add, lost::add);
-            previewed = Optional.of(wish.plannedAt(now));
+            // Images can be pruned at any time, so the rewind chooses them again and reports its own choice.
+            previewed = Optional.of(wish.plannedAt(now))
+                    .filter(_ -> selection.count().images().isEmpty());
             lost.check();
             if (entries.isEmpty() && !wish.path().isRoot() && isUnknown(wish.path(), past, planned)) {
                 return new RewindResult.Missing("no history was found for " + wish.path());
@@ -194,11 +201,11 @@ public final class Rewinder {
 
     /// Performs a rewind. Changes that other users make in the meantime are kept.
     public RewindResult make(Wish wish, String person, Progress progress) throws IOException, InterruptedException {
-        return with(wish, (past, planned, now, scope) -> {
-            RewindSelection selection = new RewindSelection(wish, null, past, planned, replica::isIgnored);
+        return with(wish, (past, images, planned, now, scope) -> {
+            RewindSelection selection = new RewindSelection(wish, null, past, images, planned, replica::isIgnored);
             boolean isSelected = wish.only() == null && previewed.equals(Optional.of(wish));
             previewed = Optional.empty();
-            Rewind rewind = new Rewind(past.view(), planned, entries, scope);
+            Rewind rewind = new Rewind(isSelected ? past.view() : images.view(), planned, entries, scope);
             if (wish.only() != null) {
                 // No preview has shown the skipped files, so the result lists them.
                 selection.reportSkippedTo(rewind::skip);
@@ -213,14 +220,15 @@ public final class Rewinder {
                     .addKeyValue("undo", now)
                     .addKeyValue("by", person)
                     .log("a rewind has started");
-            return new Run(rewind, Math.toIntExact(entries.size()) + rewind.leftCount(), person, progress).make(now);
+            return new Run(rewind, Math.toIntExact(entries.size()) + rewind.leftCount(), person, progress)
+                    .make(now, selection.count().images());
         });
     }
 
     /// An operation that needs both the earlier tree and the tree as it was when the rewind was planned.
     @FunctionalInterface
     private interface Work {
-        RewindResult with(CatalogAsOf past, Catalog.View planned, long now, Workspace.Scope scope)
+        RewindResult with(CatalogAsOf past, ImageChoice images, Catalog.View planned, long now, Workspace.Scope scope)
                 throws IOException, InterruptedException;
     }
 
@@ -270,7 +278,10 @@ public final class Rewinder {
             Catalog.View planned = now == view.appliedIndex()
                     ? view
                     : view.before(now, null, scope).view();
-            return work.with(wish.past(view, scope), planned, now, scope);
+            CatalogAsOf past = wish.past(view, scope);
+            RelativePath top = wish.only() == null ? wish.path() : RelativePath.ROOT;
+            ImageChoice images = new ImageChoice(view, past, top, ImageChoice.Available.in(search));
+            return work.with(past, images, planned, now, scope);
         }
     }
 
@@ -335,7 +346,7 @@ public final class Rewinder {
             this.progress = progress;
         }
 
-        private RewindResult make(long now) throws IOException, InterruptedException {
+        private RewindResult make(long now, List<ChosenImage> images) throws IOException, InterruptedException {
             ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
             try {
                 propose(threads);
@@ -352,7 +363,16 @@ public final class Rewinder {
                     .addKeyValue("entries", total)
                     .addKeyValue("skipped", rewind.leftCount())
                     .log("a rewind has finished");
-            return new RewindResult.Made(total - rewind.leftCount(), rewind.leftCount(), rewind.left(), now);
+            Set<String> left =
+                    rewind.left().stream().map(one -> one.path().toString()).collect(Collectors.toSet());
+            return new RewindResult.Made(
+                    total - rewind.leftCount(),
+                    rewind.leftCount(),
+                    rewind.left(),
+                    now,
+                    images.stream()
+                            .filter(image -> !left.contains(image.path()))
+                            .toList());
         }
 
         private void propose(ExecutorService threads) throws IOException, InterruptedException, TimeoutException {

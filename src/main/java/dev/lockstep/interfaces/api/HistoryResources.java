@@ -4,6 +4,7 @@ import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.history.query.Archives;
 import dev.lockstep.history.query.Changes;
+import dev.lockstep.history.query.ChosenImage;
 import dev.lockstep.history.query.DiskUsage;
 import dev.lockstep.history.query.FileRevision;
 import dev.lockstep.history.query.FolderHistory;
@@ -85,6 +86,10 @@ final class HistoryResources {
                 call);
         if (found != null && !refuseIfMoved(call)) {
             try (FileRevision file = found.value()) {
+                file.image()
+                        .filter(image -> image.mayBeOlderThanNamed(
+                                PointInTimeParameter.isTime(call.request().getParameter("at"))))
+                        .ifPresent(image -> call.response().setHeader(ChosenImage.HEADER, image.toHeader()));
                 FileResponse.send(file, call);
             }
         }

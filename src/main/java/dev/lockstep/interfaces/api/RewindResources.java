@@ -5,6 +5,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.text.Words;
 import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.history.query.Changes;
+import dev.lockstep.history.query.ChosenImage;
 import dev.lockstep.history.query.DirectoryDeletion;
 import dev.lockstep.history.rewind.FirstImport;
 import dev.lockstep.history.rewind.RewindPlan;
@@ -89,9 +90,11 @@ final class RewindResources {
             return;
         }
         boolean isPlan = asked.plan() == null || asked.plan();
+        Predicate<ChosenImage> isOlder =
+                image -> image.mayBeOlderThanNamed(!isDeletion && PointInTimeParameter.isTime(to));
         if (!isPlan && wish.now().isPresent()) {
             // The caller has already confirmed a preview of this rewind.
-            make(wish, call);
+            make(wish, isOlder, call);
             return;
         }
         RewindResult planned = rewinder.plan(wish, page(call));
@@ -103,9 +106,9 @@ final class RewindResources {
         if (full != null) {
             call.error(INSUFFICIENT_STORAGE, full);
         } else if (isPlan) {
-            call.json(shown(call, plan));
+            call.json(shown(call, plan, isOlder));
         } else {
-            make(wish, call);
+            make(wish, isOlder, call);
         }
     }
 
@@ -135,23 +138,37 @@ final class RewindResources {
                 .orElse(null);
     }
 
-    private void make(Rewinder.Wish wish, ApiCall call) throws IOException, InterruptedException {
+    private void make(Rewinder.Wish wish, Predicate<ChosenImage> isOlder, ApiCall call)
+            throws IOException, InterruptedException {
         call.response().setContentType("application/x-ndjson");
         RewindResult result = rewinder.make(
                 wish,
                 call.person().name(),
-                (done, of) -> sendProgress(call, new Responses.Rewound(done, of, null, null, null)));
+                (done, of) -> sendProgress(call, new Responses.Rewound(done, of, null, null, null, null)));
         switch (result) {
-            case RewindResult.Made(int done, int leftCount, List<RewindResult.Left> left, long undo) -> {
+            case RewindResult.Made(
+                    int done,
+                    int leftCount,
+                    List<RewindResult.Left> left,
+                    long undo,
+                    List<ChosenImage> images) -> {
                 List<PathProblem> shown = left.stream()
                         .map(one -> new PathProblem(one.path().toString(), one.reason()))
                         .toList();
-                send(call, new Responses.Rewound(done, done + leftCount, shown, undo, null));
+                send(
+                        call,
+                        new Responses.Rewound(
+                                done,
+                                done + leftCount,
+                                shown,
+                                undo,
+                                images.stream().filter(isOlder).toList(),
+                                null));
             }
             case RewindResult.Interrupted(int done, int of) -> {
                 String error =
                         "no majority of the nodes is reachable; send the same request again to continue the rewind";
-                send(call, new Responses.Rewound(done, of, null, null, error));
+                send(call, new Responses.Rewound(done, of, null, null, null, error));
             }
             case RewindResult.Planned _,
                     RewindResult.Missing _,
@@ -203,7 +220,7 @@ final class RewindResources {
         return null;
     }
 
-    private static Responses.Preview shown(ApiCall call, RewindPlan plan) {
+    private static Responses.Preview shown(ApiCall call, RewindPlan plan, Predicate<ChosenImage> isOlder) {
         Optional<Responses.ChangeLine> last = plan.last()
                 .flatMap(line -> ChangeResources.shown(call, List.of(new Changes.AgreedChange(line, false))).stream()
                         .map(Responses.ChangeLine::ofJournal)
@@ -227,6 +244,7 @@ final class RewindResources {
                 files.applyAsInt(Fate.LOST),
                 files.applyAsInt(Fate.DISPUTED),
                 directories,
-                some);
+                some,
+                plan.images().stream().filter(isOlder).toList());
     }
 }

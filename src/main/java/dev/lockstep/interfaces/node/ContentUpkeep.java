@@ -9,6 +9,7 @@ import dev.lockstep.history.erase.ErasingMember;
 import dev.lockstep.history.erase.ErasureLoop;
 import dev.lockstep.history.retention.HistoryKeeper;
 import dev.lockstep.history.retention.HistoryPeriods;
+import dev.lockstep.history.retention.MarkNotes;
 import dev.lockstep.history.retention.Redundancy;
 import dev.lockstep.history.retention.StagedSweep;
 import dev.lockstep.history.retention.WitnessStore;
@@ -73,6 +74,8 @@ record ContentUpkeep(Redundancy.Sources sources, HistoryKeeper history, HolderSu
             life.every("staged", StagedSweep.ROUND, sweep::tryRound);
             contents.mover().ifPresent(mover -> life.paced("history-mover", () -> Optional.of(mover.round())));
             life.paced("undone", undone::round);
+            MarkNotes marks = new MarkNotes(storage.catalog(), consensus, search::open);
+            life.every("marks", MarkNotes.ROUND, marks::round);
             HistoryPeriods periods = new HistoryPeriods(
                     storage.catalog(),
                     consensus,

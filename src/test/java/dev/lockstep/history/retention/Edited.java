@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedSet;
 import org.assertj.core.api.Assertions;
 
 /// A test fixture that commits writes, moves and deletions to a catalog, each with a given timestamp.
@@ -80,6 +81,24 @@ public final class Edited {
                         new Attributes(0644, atMillis),
                         Set.of(marks)),
                 atMillis);
+    }
+
+    /// Returns a text that has the size of a database.
+    public static String image(int number) {
+        return "%1024d".formatted(number);
+    }
+
+    public void writeImage(String name, int number, long atMillis) {
+        write(name, image(number), atMillis, Change.Mark.DATABASE);
+    }
+
+    /// Adds a mark at the current log index, and returns that index.
+    public long mark() {
+        long logIndex = catalog.appliedIndex();
+        SortedSet<Long> marks = catalog.read(view -> view.marks().all());
+        marks.add(logIndex);
+        var _ = catalog.apply(logIndex + 1, catalog.encode(new Command.NoteMarks(marks)));
+        return logIndex;
     }
 
     void setMode(String name, int mode, long atMillis) {

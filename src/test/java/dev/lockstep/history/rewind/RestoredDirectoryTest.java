@@ -13,6 +13,7 @@ import dev.lockstep.cluster.catalog.Scene;
 import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.disk.index.MemoryIndexStore;
 import dev.lockstep.history.query.DirectoryDeletion;
+import dev.lockstep.history.query.ImageChoice;
 import dev.lockstep.history.retention.Edited;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -75,7 +77,14 @@ final class RestoredDirectoryTest {
     private static List<EntryId> selected(Rewinder.Wish wish, CatalogAsOf past, Catalog.View view) {
         List<EntryId> selected = new ArrayList<>();
         try {
-            new RewindSelection(wish, null, past, view, (_, _) -> false).select(selected::add, (_, _, _) -> {});
+            new RewindSelection(
+                            wish,
+                            null,
+                            past,
+                            new ImageChoice(view, past, wish.path(), Set::copyOf),
+                            view,
+                            (_, _) -> false)
+                    .select(selected::add, (_, _, _) -> {});
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }

@@ -6,15 +6,18 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
+import dev.lockstep.cluster.catalog.CatalogAsOf;
 import dev.lockstep.cluster.catalog.store.MemoryStore;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 import dev.lockstep.disk.index.MemoryIndexStore;
+import dev.lockstep.history.query.ImageChoice;
 import dev.lockstep.history.retention.Edited;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +53,14 @@ final class RewindCostTest {
                 new Rewinder.Wish(RelativePath.ROOT, moment, OptionalLong.empty(), null, false, null, null);
         List<EntryId> selected = new ArrayList<>();
         try {
-            new RewindSelection(wish, null, view.before(moment, null, MemoryIndexStore.scope()), view, (_, _) -> false)
+            CatalogAsOf past = view.before(moment, null, MemoryIndexStore.scope());
+            new RewindSelection(
+                            wish,
+                            null,
+                            past,
+                            new ImageChoice(view, past, wish.path(), Set::copyOf),
+                            view,
+                            (_, _) -> false)
                     .select(selected::add, (_, _, _) -> {});
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);

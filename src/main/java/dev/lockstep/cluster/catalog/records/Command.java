@@ -8,7 +8,10 @@ import dev.lockstep.base.model.StoreId;
 import dev.lockstep.base.model.naming.AttributeSelection;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// A command in the log. [CommandCodec] encodes it.
 public sealed interface Command {
@@ -100,6 +103,18 @@ public sealed interface Command {
             return new SetCredential(
                     message.getName(),
                     message.hasNext() ? Optional.of(ClusterCredential.of(message.getNext())) : Optional.empty());
+        }
+    }
+
+    /// Replaces the log indexes that users have named with `lockstep mark`.
+    record NoteMarks(SortedSet<Long> logIndexes) implements Command {
+        public static final int MARKS_MAX = 10_000;
+
+        public NoteMarks {
+            if (logIndexes.size() > MARKS_MAX || logIndexes.stream().anyMatch(index -> index < 0)) {
+                throw new IllegalArgumentException("there are too many marks, or one has a negative log index");
+            }
+            logIndexes = Collections.unmodifiableSortedSet(new TreeSet<>(logIndexes));
         }
     }
 

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -98,6 +99,9 @@ public final class CommandCodec {
     /// The first log format that supports [Change.Mark#DATABASE].
     public static final int DATABASES = 7;
 
+    /// The first log format that supports [Command.NoteMarks], and that keeps every image of the last hour.
+    public static final int NAMED_IMAGES = 8;
+
     /// The first log format that supports [Command.RaiseFormat].
     private static final int RAISING = 8;
 
@@ -143,6 +147,11 @@ public final class CommandCodec {
             case Command.UseOwnerNumbers() -> message.setOwners(BY_NUMBER);
             case Command.SwapLock swap -> message.setLock(swap.message().toByteString());
             case Command.NoteRecovery(long id) -> message.setRecovery(id);
+            case Command.NoteMarks marks ->
+                message.setMarks(Wire.Marks.newBuilder()
+                        .addAllLogIndexes(marks.logIndexes())
+                        .build()
+                        .toByteString());
             case Command.SetCredential change ->
                 message.setCredential(change.message().toByteString());
             case Command.ReplicateAttributes(AttributeSelection selection) ->
@@ -203,6 +212,10 @@ public final class CommandCodec {
     private static Optional<Command> ofNoKind(Wire.Command command, int format) {
         if (format >= RAISING && command.getRaisesFormat()) {
             return Optional.of(new Command.RaiseFormat());
+        }
+        if (format >= NAMED_IMAGES && command.hasMarks()) {
+            Wire.Marks marks = Messages.decode(Wire.Marks.parser(), Messages.copy(command.getMarks()));
+            return Optional.of(new Command.NoteMarks(new TreeSet<>(marks.getLogIndexesList())));
         }
         if (format >= REMOVALS && command.hasRemoval()) {
             Wire.RemovalStep step = Messages.decode(Wire.RemovalStep.parser(), Messages.copy(command.getRemoval()));

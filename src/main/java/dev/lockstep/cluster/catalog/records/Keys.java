@@ -45,6 +45,11 @@ public final class Keys {
     /// The key of the id of the last [Command.NoteRecovery].
     public static final Bytes RECOVERY = Bytes.utf8("E");
 
+    /// The key prefix of the log indexes of [Command.NoteMarks].
+    public static final byte MARK = 'M';
+
+    private static final byte THINNING = 'T';
+
     private static final byte DELETED_DIRECTORY = 'D';
 
     static final byte ANSWER = 'w';
@@ -185,6 +190,19 @@ public final class Keys {
         ByteBuffer key = ByteBuffer.allocate(1 + Long.BYTES + REVISION_BYTES);
         key.put(HISTORY).putLong(id.value());
         return Bytes.wrap(put(key, revision).array());
+    }
+
+    /// Returns the key that stores where one stage of `ImageThinning` continues in the history of an entry.
+    public static Bytes thinning(EntryId id, int stage) {
+        return ofId(THINNING, id).concat(Bytes.wrap(new byte[] {(byte) stage}));
+    }
+
+    public static Bytes mark(long logIndex) {
+        return first(MARK).concat(Bytes.ofLong(logIndex));
+    }
+
+    public static long markIndex(Bytes key) {
+        return key.buffer().getLong(1);
     }
 
     public static Bytes firstHistory(EntryId id) {

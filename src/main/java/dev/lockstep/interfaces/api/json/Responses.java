@@ -5,6 +5,7 @@ import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.records.Erasure;
 import dev.lockstep.cluster.members.survey.LinkMeasurement;
 import dev.lockstep.history.edit.Conflict;
+import dev.lockstep.history.query.ChosenImage;
 import dev.lockstep.history.query.NameSearch;
 import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.interfaces.node.status.EditTrace;
@@ -266,7 +267,8 @@ public final class Responses {
             int lost,
             int disputed,
             Map<String, Integer> directories,
-            Map<String, List<String>> some) {}
+            Map<String, List<String>> some,
+            List<ChosenImage> olderImages) {}
 
     /// One line of the progress report that is streamed during a rewind.
     ///
@@ -279,5 +281,6 @@ public final class Responses {
             int of,
             @Nullable List<PathProblem> left,
             @Nullable Long undo,
+            @Nullable List<ChosenImage> olderImages,
             @Nullable String error) {}
 }

@@ -4,6 +4,7 @@ import dev.lockstep.history.query.Changes;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /// Parses a request parameter that specifies a point in time, either as a log index or as an RFC 3339 time.
 public final class PointInTimeParameter {
@@ -15,6 +16,11 @@ public final class PointInTimeParameter {
         return text == null
                 ? OptionalLong.empty()
                 : OptionalLong.of(logIndex(call, changes, "at", text).orElse(-1));
+    }
+
+    /// Returns whether a valid parameter is a time, and not a log index or absent.
+    public static boolean isTime(@Nullable String text) {
+        return text != null && !ApiCall.isNumber(text);
     }
 
     /// Converts the parameter to a log index. The search for a time reads the journal, and is therefore subject

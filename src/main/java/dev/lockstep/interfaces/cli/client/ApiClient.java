@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -404,6 +405,18 @@ public final class ApiClient {
     /// Sends a GET request and returns the response body as a stream, which the caller must close.
     public InputStream open(String path) throws IOException {
         return content(send("GET", path, "", "", OPEN_TIMEOUT));
+    }
+
+    /// Like [#open], for a file at an earlier point in time.
+    ///
+    /// @param olderImage gets the header [ChosenImage#HEADER] if the response has one
+    public InputStream open(String path, Consumer<String> olderImage) throws IOException {
+        OpenAnswer opened = send("GET", path, "", "", OPEN_TIMEOUT);
+        InputStream body = content(opened);
+        if (!opened.body().olderImage().isEmpty()) {
+            olderImage.accept(opened.body().olderImage());
+        }
+        return body;
     }
 
     Answer put(String path) throws IOException {

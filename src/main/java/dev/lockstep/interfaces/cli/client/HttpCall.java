@@ -1,5 +1,6 @@
 package dev.lockstep.interfaces.cli.client;
 
+import dev.lockstep.history.query.ChosenImage;
 import dev.lockstep.interfaces.api.json.Responses;
 import java.io.EOFException;
 import java.io.IOException;
@@ -37,6 +38,7 @@ final class HttpCall extends InputStream {
 
     private String revision = "";
     private String cluster = "";
+    private String olderImage = "";
 
     private HttpCall(SocketChannel channel, Selector selector, Duration timeout) {
         this.channel = channel;
@@ -92,6 +94,8 @@ final class HttpCall extends InputStream {
                     revision = parts[1].strip().replace("\"", "");
                 } else if (parts[0].equalsIgnoreCase(Responses.CLUSTER_HEADER)) {
                     cluster = parts[1].strip();
+                } else if (parts[0].equalsIgnoreCase(ChosenImage.HEADER)) {
+                    olderImage = parts[1].strip();
                 }
             }
             isOpenEnded = !hasLength && !isChunked;
@@ -104,6 +108,11 @@ final class HttpCall extends InputStream {
     /// Returns the `ETag` of the response without its quotes, or an empty string if the response has none.
     String revision() {
         return revision;
+    }
+
+    /// Returns the header [ChosenImage#HEADER], or an empty string if the response has none.
+    String olderImage() {
+        return olderImage;
     }
 
     /// Returns the id of the cluster, or an empty string if the response does not name it.

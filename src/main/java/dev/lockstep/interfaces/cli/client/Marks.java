@@ -3,6 +3,7 @@ package dev.lockstep.interfaces.cli.client;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.SavedText;
 import dev.lockstep.history.query.Listing;
+import dev.lockstep.history.query.SavedMark;
 import dev.lockstep.interfaces.api.json.Responses;
 import java.io.IOException;
 import java.time.Instant;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// file in the root of the folder. Each line is a [SavedMark]. A mark of another cluster is listed, but selects
 /// no point in time.
 public final class Marks {
-    public static final String FILE = ".lockstepmarks";
+    public static final String FILE = SavedMark.FILE;
     /// The most records that the API returns for one request.
     private static final int WRITES_MAX = 10_000;
 

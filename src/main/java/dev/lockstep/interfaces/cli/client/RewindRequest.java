@@ -114,7 +114,9 @@ public final class RewindRequest {
         return made.done() + " of " + (made.of() == 0 ? "all" : made.of()) + " changes applied";
     }
 
+    /// Lists what has not reached the requested state.
     static void showLeft(Responses.Rewound result) {
+        OlderImageText.lines(result.olderImages()).forEach(System.out::println);
         int count = result.of() - result.done();
         if (count > 0) {
             System.out.println(Words.plainCount(count, "path was", "paths were") + " left unchanged:");

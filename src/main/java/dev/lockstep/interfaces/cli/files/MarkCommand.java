@@ -1,6 +1,7 @@
 package dev.lockstep.interfaces.cli.files;
 
 import dev.lockstep.history.query.Listing;
+import dev.lockstep.history.verify.GatherReport;
 import dev.lockstep.history.verify.SyncReport;
 import dev.lockstep.interfaces.api.json.RequestBodies;
 import dev.lockstep.interfaces.cli.client.ApiClient;
@@ -75,8 +76,23 @@ public final class MarkCommand extends ApiCommand {
         }
     }
 
-    /// Waits until all changes in the node's folder are committed, and returns a log index that includes them.
+    /// Makes every reachable server commit its changes, which includes an image of each changed database. A server
+    /// that cannot do so does not prevent the mark.
+    private static void gather(ApiClient client) throws IOException {
+        GatherReport report = client.post(
+                        "/v1/gather/?until=committed",
+                        new RequestBodies.Gather(false, TIMEOUT.toMillis()),
+                        TIMEOUT.plus(ApiClient.GATHER_MARGIN))
+                .as(GatherReport.class);
+        report.absent()
+                .forEach(node -> System.err.println(
+                        "lockstep: the mark may lack the latest changes on " + node + ", which does not respond"));
+        report.unsettled().forEach(cause -> System.err.println("lockstep: the mark may lack changes: " + cause));
+    }
+
+    /// Waits until the changes on all reachable servers are committed, and returns a log index that includes them.
     private static String now(ApiClient client) throws IOException {
+        gather(client);
         ApiClient.Answer answer =
                 client.post("/v1/sync", new RequestBodies.Timed(TIMEOUT.toMillis()), TIMEOUT.plusSeconds(5));
         if (answer.statusCode() != 200) {

@@ -2,6 +2,7 @@ package dev.lockstep.interfaces.cli.files;
 
 import dev.lockstep.interfaces.api.json.Responses;
 import dev.lockstep.interfaces.cli.client.Moment;
+import dev.lockstep.interfaces.cli.client.OlderImageText;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToIntFunction;
@@ -55,10 +56,15 @@ record RewindText(String path, @Nullable String node) {
     String of(Responses.Preview plan) {
         String where = path.isEmpty() ? "The folder" : path;
         String moment = plan.at() + moment(plan.last());
+        boolean isExact = OlderImageText.lines(plan.olderImages()).isEmpty();
         StringBuilder text = new StringBuilder(
                 isEmpty(plan)
                         ? node == null
-                                ? where + " is already in the state that it had at log index " + moment
+                                ? where
+                                        + (isExact
+                                                ? " is already in the state that it had at"
+                                                : " cannot get any closer to")
+                                        + " log index " + moment
                                 : where + " has no changes by " + node + " to revert since log index " + moment
                         : node == null
                                 ? where + " would be reverted to log index " + moment + ":"
@@ -71,6 +77,8 @@ record RewindText(String path, @Nullable String node) {
                 text.append('\n').append(line(plan, part, files, directories));
             }
         }
+        OlderImageText.lines(plan.olderImages())
+                .forEach(line -> text.append('\n').append(line));
         return text.toString();
     }
 

@@ -2,6 +2,7 @@ package dev.lockstep.interfaces.api.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.history.query.ChosenImage;
 import dev.lockstep.history.query.Listing;
 import dev.lockstep.history.query.PathHistory;
 import dev.lockstep.history.verify.GatherReport;
@@ -116,8 +117,19 @@ final class RecordJsonTest {
 
     @Test
     void recordContainingMapsSurvivesAJsonRoundTrip() {
-        Responses.Preview plan =
-                new Responses.Preview(1, 2, null, 3, 4, 5, 6, 7, 8, Map.of("back", 9), Map.of("back", List.of("a/")));
+        Responses.Preview plan = new Responses.Preview(
+                1,
+                2,
+                null,
+                3,
+                4,
+                5,
+                6,
+                7,
+                8,
+                Map.of("back", 9),
+                Map.of("back", List.of("a/")),
+                List.of(new ChosenImage("a.db", "2027-01-05T10:00:00Z", "node1", true)));
 
         assertThat(RecordJson.read(JSON.valueToTree(plan), Responses.Preview.class))
                 .isEqualTo(plan);

@@ -1,4 +1,4 @@
-package dev.lockstep.interfaces.cli.client;
+package dev.lockstep.history.query;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
 /// @param created when the mark was created; empty in a line that a user has written by hand
 /// @param cluster the API's id of the cluster, which is `IDENTITY.RECOVERY`; empty in the marks of Lockstep 1.2 and
 ///     earlier
-record SavedMark(String name, long logIndex, Optional<Instant> created, Optional<String> cluster) {
+public record SavedMark(String name, long logIndex, Optional<Instant> created, Optional<String> cluster) {
+    /// The name of the marks file, which is at the top of the folder.
+    public static final String FILE = ".lockstepmarks";
+
     private static final Pattern LINE =
             Pattern.compile("(\\S+)\\s+(\\d{1,18})(?:\\s+(\\S+)(?:\\s+([\\w-]+\\.[0-9a-f]+(?!\\S)))?)?(?:\\s.*)?");
 
@@ -26,17 +29,17 @@ record SavedMark(String name, long logIndex, Optional<Instant> created, Optional
 
     /// The changes of the marks file in the cluster's journal.
     @FunctionalInterface
-    interface Writes {
+    public interface Writes {
         /// Returns the earliest time among the changes after a log index, or empty if there is no such change.
         Optional<Instant> firstAfter(long logIndex) throws IOException;
     }
 
     /// Returns the line for a new mark.
-    static String line(String name, long logIndex, String cluster, Instant now) {
+    public static String line(String name, long logIndex, String cluster, Instant now) {
         return name + " " + logIndex + " " + now.truncatedTo(ChronoUnit.SECONDS) + " " + cluster;
     }
 
-    static Optional<SavedMark> parse(String line) {
+    public static Optional<SavedMark> parse(String line) {
         Matcher fields = LINE.matcher(line);
         if (!fields.matches()) {
             return Optional.empty();
@@ -59,7 +62,7 @@ record SavedMark(String name, long logIndex, Optional<Instant> created, Optional
     /// The id decides, unless the mark has none or the cluster was recovered since. The mark is then valid if this
     /// cluster's journal shows that the marks file was written at the time of the mark. A file that has come from
     /// a backup or from a lost server was written later.
-    boolean belongsTo(String current, Writes writes) throws IOException {
+    public boolean belongsTo(String current, Writes writes) throws IOException {
         if (created.isEmpty() || cluster.equals(Optional.of(current))) {
             return true;
         }
@@ -73,7 +76,7 @@ record SavedMark(String name, long logIndex, Optional<Instant> created, Optional
     }
 
     /// Returns the line of this mark without the id of the cluster.
-    String shownIn(String line) {
+    public String shownIn(String line) {
         return cluster.map(id -> line.replace(" " + id, "")).orElse(line);
     }
 }

@@ -1,4 +1,4 @@
-package dev.lockstep.interfaces.cli.client;
+package dev.lockstep.history.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
