@@ -48,8 +48,6 @@
     <!-- The number of test JVMs that run in parallel. Integration tests spend a third of their time waiting. -->
     <unit.forks>1C</unit.forks>
     <it.forks>1.5C</it.forks>
-    <!-- The tag of the integration tests that run only before a release, see CONTRIBUTING.md. -->
-    <it.excluded>release</it.excluded>
     <!-- JaCoCo's agent, in the profile `coverage`. -->
     <coverage.flags/>
     <checks.skip>false</checks.skip>
@@ -620,7 +618,10 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <excludedGroups>${it.excluded}</excludedGroups>
+          <!-- The packages are built and tested before a release, see CONTRIBUTING.md. -->
+          <excludes>
+            <exclude>**/PackageIT.java</exclude>
+          </excludes>
           <jvm>${project.basedir}/scripts/tests/bin/java</jvm>
           <forkCount>${it.forks}</forkCount>
           <!-- The longest tests, which are in the package `acceptance`, start first. -->

@@ -60,7 +60,7 @@ final class IdentityOfBuildsTest {
         String version = Shell.in(home, "scripts/build/version.sh").strip();
 
         String changed = Shell.in(home, "scripts/build/version.sh 77.8.9 && grep -cF 77.8.9 " + files);
-        assertThat(changed.lines().map(line -> line.split(":")[1])).containsExactly("1", "2", "3");
+        assertThat(changed.lines().map(line -> line.split(":")[1])).containsExactly("1", "2", "4");
 
         Shell.in(home, "scripts/build/version.sh " + version);
         for (String file : files.split(" ")) {

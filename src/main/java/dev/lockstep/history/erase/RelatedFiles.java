@@ -16,9 +16,6 @@ import java.util.regex.Pattern;
 final class RelatedFiles {
     private static final int PATHS_MAX = 100;
 
-    /// The names that vim, nano, Kate and Emacs derive from the name of a file.
-    private static final String EDITOR_NAMES = "\\.?%1$s\\.(sw[a-p]|kate-swp|bak|save)|%1$s~|#%1$s#";
-
     private final Catalog.View view;
     private final RelativePath erased;
     private final Pattern editorNames;
@@ -27,8 +24,9 @@ final class RelatedFiles {
     private RelatedFiles(Catalog.View view, RelativePath erased) {
         this.view = view;
         this.erased = erased;
-        this.editorNames = Pattern.compile(
-                EDITOR_NAMES.formatted(Pattern.quote(erased.name().toString())));
+        // The names that vim, nano, Kate and Emacs derive from the name of a file.
+        this.editorNames = Pattern.compile("\\.?%1$s\\.(sw[a-p]|kate-swp|bak|save)|%1$s~|#%1$s#"
+                .formatted(Pattern.quote(erased.name().toString())));
     }
 
     /// Returns the first paths of such files that exist, or that are deleted and have a history.
