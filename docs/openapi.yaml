@@ -2193,7 +2193,9 @@ components:
           type: object
           properties:
             contested: {type: array, items: {type: string}, x-hidden-from-guests: true, description: The databases that are written on this node while another server's version waits}
+            uncopied: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true, description: The databases of which this node cannot take an image}
             warnings: {type: array, items: {$ref: '#/components/schemas/Problem'}, x-hidden-from-guests: true, description: 'The databases in use that are not protected, or are too large'}
+            copies: {type: array, items: {type: string}, x-hidden-from-guests: true, description: The conflict copies of SQLite databases}
             lagMillis: {type: integer, description: 'How long the oldest SQLite transaction has waited to leave this node, or to be written to its folder'}
         builds: {type: array, items: {$ref: '#/components/schemas/Build'}, description: 'The Lockstep version of each member, according to its last report. A request to `/v1/cluster` refreshes the reports'}
         locks: {type: array, items: {$ref: '#/components/schemas/LockHolder'}, description: The locks that are held, x-hidden-from-guests: true}

@@ -16,12 +16,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the [DatabaseProgram]s of a script, and checks the guarantee for SQLite databases. Whatever a connection
 /// finds or a node proposes is a committed state. In the end, all servers have the same states, and each confirmed
@@ -35,6 +37,8 @@ final class DatabaseOracle {
     private final RandomGenerator random;
     private final ModelDatabase model;
     private final boolean hasLog;
+    private final DatabaseChores chores;
+    /// The running application of each machine. Negative keys are for the one that uses the ignored database.
     private final Map<Integer, DatabaseProgram> programs = new TreeMap<>();
     /// The transactions in each committed state.
     private final Map<Digest, BitSet> states = new HashMap<>(Map.of(Digest.of(Bytes.EMPTY), new BitSet()));
@@ -48,6 +52,7 @@ final class DatabaseOracle {
         this.random = new SplittableRandom(seed);
         this.model = new ModelDatabase(random.nextInt(3) == 0 ? 4096 : 512);
         this.hasLog = random.nextBoolean();
+        this.chores = new DatabaseChores(this, simulation, random);
     }
 
     /// Returns a script in which writers and readers come and go, while nodes are killed, cut off or lose power.
@@ -106,15 +111,45 @@ final class DatabaseOracle {
         if (run.transactions() > 0) {
             writers.add(run.machine());
         }
+        start(run.machine(), run, chores.nameOn(simulation.machine(run.machine())));
+    }
+
+    void startOnIgnored(Happening.UsesDatabase run) {
+        start(-run.machine(), run, DatabaseChores.IGNORED);
+    }
+
+    private void start(int key, Happening.UsesDatabase run, RelativePath path) {
         programs.values().removeIf(DatabaseProgram::hasEnded);
-        DatabaseProgram program = new DatabaseProgram(this, simulation, run, random);
-        if (programs.putIfAbsent(run.machine(), program) == null) {
+        DatabaseProgram program = new DatabaseProgram(this, simulation, run, path, random);
+        if (programs.putIfAbsent(key, program) == null) {
             program.begin();
         }
     }
 
-    void betweenOperations(SimulatedMachine machine, boolean isInBackground) {
+    boolean isRunning(SimulatedMachine machine) {
         DatabaseProgram program = programs.get(machine.number());
+        return program != null && !program.hasEnded();
+    }
+
+    /// Notes that the machine changes the database in another way than by a transaction.
+    void changedBy(SimulatedMachine machine) {
+        writers.add(machine.number());
+    }
+
+    boolean hasOneWriter() {
+        return writers.size() == 1;
+    }
+
+    DatabaseChores chores() {
+        return chores;
+    }
+
+    void betweenOperations(SimulatedMachine machine, boolean isInBackground) {
+        interleave(programs.get(machine.number()), isInBackground);
+        interleave(programs.get(-machine.number()), isInBackground);
+    }
+
+    private void interleave(@Nullable DatabaseProgram program, boolean isInBackground) {
         if (program != null && isInBackground && random.nextInt(16) == 0) {
             program.hurry();
         }
@@ -124,7 +159,10 @@ final class DatabaseOracle {
     }
 
     void losePower(SimulatedMachine machine) {
-        Optional.ofNullable(programs.remove(machine.number())).ifPresent(DatabaseProgram::end);
+        Stream.of(machine.number(), -machine.number())
+                .map(programs::remove)
+                .filter(Objects::nonNull)
+                .forEach(DatabaseProgram::end);
     }
 
     ModelDatabase model() {
@@ -142,7 +180,9 @@ final class DatabaseOracle {
     /// Returns whether the database on the machine has or had this state.
     boolean hasHad(SimulatedMachine machine, Digest state) {
         return had.contains(Map.entry(machine.number(), state))
-                || Digest.of(Bytes.wrap(recovered(machine))).equals(state);
+                || DatabaseChores.NAMES.stream()
+                        .anyMatch(path ->
+                                Digest.of(Bytes.wrap(recovered(machine, path))).equals(state));
     }
 
     void committed(SimulatedMachine machine, byte[] before, byte[] after, int transaction) {
@@ -152,9 +192,14 @@ final class DatabaseOracle {
         states.put(Digest.of(Bytes.wrap(after)), all);
     }
 
-    void confirmed(SimulatedMachine machine, int transaction) {
+    void confirmed(SimulatedMachine machine, RelativePath database, int transaction) {
         simulation.tell(machine, "confirms transaction", transaction);
-        confirmedOn(machine).set(transaction);
+        if (database.equals(DatabaseChores.IGNORED)) {
+            chores.confirmedInIgnored(machine, transaction);
+        } else {
+            confirmedOn(machine).set(transaction);
+            chores.confirmed(machine, transaction);
+        }
     }
 
     BitSet confirmedOn(SimulatedMachine machine) {
@@ -162,25 +207,26 @@ final class DatabaseOracle {
     }
 
     BitSet transactionsIn(byte[] image) {
-        return (BitSet)
-                states.getOrDefault(Digest.of(Bytes.wrap(image)), new BitSet()).clone();
+        return transactionsIn(Digest.of(Bytes.wrap(image)));
+    }
+
+    BitSet transactionsIn(Digest state) {
+        return (BitSet) states.getOrDefault(state, new BitSet()).clone();
     }
 
     /// Returns the state that a connection on the machine finds.
-    byte[] found(SimulatedMachine machine) {
-        byte[] image = recovered(machine);
+    byte[] found(SimulatedMachine machine, RelativePath path) {
+        byte[] image = recovered(machine, path);
         had.add(Map.entry(machine.number(), Digest.of(Bytes.wrap(image))));
         if (!states.containsKey(Digest.of(Bytes.wrap(image)))) {
-            violation(machine, "has a state that no writer has committed");
+            violation(machine, "has a state of " + path + " that no writer has committed");
         }
         return image;
     }
 
-    private byte[] recovered(SimulatedMachine machine) {
-        return model.recovered(
-                bytes(machine, DatabaseProgram.MAIN),
-                bytes(machine, DatabaseProgram.JOURNAL),
-                bytes(machine, DatabaseProgram.WAL));
+    private byte[] recovered(SimulatedMachine machine, RelativePath path) {
+        DatabaseProgram.Names names = DatabaseProgram.Names.of(path);
+        return model.recovered(bytes(machine, path), bytes(machine, names.journal()), bytes(machine, names.wal()));
     }
 
     private static byte[] bytes(SimulatedMachine machine, RelativePath path) {
@@ -192,45 +238,56 @@ final class DatabaseOracle {
         simulation.violation("node " + machine.number() + " " + text);
     }
 
+    /// An empty file beside an empty one has nothing of SQLite's, and is replicated whatever its name is.
     void proposed(SimulatedMachine machine, Change change) {
-        if (bytes(machine, PLAIN_LIST).length == 0
-                && change.first() instanceof Change.Put put
-                && !put.entryPath().path().equals(PLAIN_LIST)
-                && put.content() instanceof Content.File file
-                && (!states.containsKey(file.digest())
-                        || CompanionFile.of(put.entryPath().name()) != null)) {
-            violation(
-                    machine,
-                    "proposes something other than a committed state for "
-                            + put.entryPath().path());
+        if (bytes(machine, PLAIN_LIST).length > 0
+                || !(change.first() instanceof Change.Put put && put.content() instanceof Content.File file)) {
+            return;
         }
+        RelativePath path = put.entryPath().path();
+        boolean isWrong = CompanionFile.of(path.name()) != null
+                ? file.sizeBytes() > 0
+                : path.equals(DatabaseChores.IGNORED) || (isDatabase(path) && !states.containsKey(file.digest()));
+        if (isWrong) {
+            violation(machine, "proposes something other than a committed state for " + path);
+        }
+    }
+
+    static boolean isDatabase(RelativePath path) {
+        return path.toString().endsWith(".db");
     }
 
     void judge() {
         for (SimulatedMachine machine : simulation.machines()) {
             BitSet lost = new BitSet();
             confirmed.values().forEach(lost::or);
-            Map<Name, Content> files = new TreeMap<>();
-            Oracle.eachFile(machine.folder(), RelativePath.ROOT, (path, file) -> {
-                if (CompanionFile.of(path.name()) == null) {
-                    byte[] image = path.equals(DatabaseProgram.MAIN) ? found(machine) : file.bytes;
-                    files.put(path.name(), new Content.File(Digest.of(Bytes.wrap(image)), image.length));
-                    lost.andNot(transactionsIn(image));
-                }
-            });
+            lost.andNot(chores.discarded());
             Map<Name, Content> wanted = new TreeMap<>();
             new Catalog(machine.catalogStore())
                     .walk(view -> view.entriesAfter(EntryId.ROOT, Integer.MAX_VALUE))
                     .forEach(entry -> wanted.put(entry.name(), entry.content()));
+            Map<Name, Content> files = new TreeMap<>();
+            Oracle.eachFile(machine.folder(), RelativePath.ROOT, (path, file) -> {
+                boolean isLocal = CompanionFile.of(path.name()) != null
+                        ? file.bytes.length > 0 || !wanted.containsKey(path.name())
+                        : path.equals(DatabaseChores.IGNORED);
+                if (!isLocal) {
+                    byte[] image = isDatabase(path) ? found(machine, path) : file.bytes;
+                    files.put(path.name(), new Content.File(Digest.of(Bytes.wrap(image)), image.length));
+                    lost.andNot(transactionsIn(image));
+                }
+            });
             if (!files.equals(wanted)) {
                 violation(machine, "has " + files + " instead of " + wanted);
             }
             if (!lost.isEmpty()) {
                 violation(machine, "has lost the transactions " + lost);
             }
-            if (writers.size() == 1 && files.size() > 1) {
+            if (hasOneWriter()
+                    && files.keySet().stream().anyMatch(name -> name.toString().matches(".*conflict.*[.]db"))) {
                 violation(machine, "has a conflict copy, although only one server has written");
             }
+            chores.judge(machine);
         }
     }
 }

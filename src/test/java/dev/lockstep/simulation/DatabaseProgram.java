@@ -17,9 +17,6 @@ import java.util.random.RandomGenerator;
 /// between two calls of the node, and can die before each. It opens the companions by name, as SQLite does.
 final class DatabaseProgram {
     static final RelativePath MAIN = RelativePath.of("app.db");
-    static final RelativePath JOURNAL = RelativePath.of("app.db-journal");
-    static final RelativePath WAL = RelativePath.of("app.db-wal");
-    private static final RelativePath INDEX = RelativePath.of("app.db-shm");
 
     private final DatabaseOracle oracle;
     private final ModelDatabase model;
@@ -27,6 +24,7 @@ final class DatabaseProgram {
     private final SimulatedDisk disk;
     private final VirtualTime time;
     private final Script.Happening.UsesDatabase run;
+    private final Names names;
     private final RandomGenerator random;
     /// The next system calls. A call returns false if it has to wait for the node.
     private final Deque<BooleanSupplier> calls = new ArrayDeque<>();
@@ -37,8 +35,28 @@ final class DatabaseProgram {
     private int callsMade;
     private boolean hasEnded;
 
+    /// The names of a database and of its companions.
+    record Names(RelativePath main, RelativePath journal, RelativePath wal, RelativePath index) {
+        static Names of(RelativePath main) {
+            return new Names(
+                    main,
+                    RelativePath.of(main + "-journal"),
+                    RelativePath.of(main + "-wal"),
+                    RelativePath.of(main + "-shm"));
+        }
+
+        List<RelativePath> companions() {
+            return List.of(journal, wal, index);
+        }
+    }
+
     DatabaseProgram(
-            DatabaseOracle oracle, Simulation simulation, Script.Happening.UsesDatabase run, RandomGenerator random) {
+            DatabaseOracle oracle,
+            Simulation simulation,
+            Script.Happening.UsesDatabase run,
+            RelativePath main,
+            RandomGenerator random) {
+        this.names = Names.of(main);
         this.oracle = oracle;
         this.model = oracle.model();
         this.machine = simulation.machine(run.machine());
@@ -112,30 +130,35 @@ final class DatabaseProgram {
     }
 
     private boolean connect() {
-        SimulatedDisk.Inode main = disk.findOrNull(machine.folder(), MAIN);
-        if (main == null ? run.transactions() == 0 : main.isLeased) {
+        SimulatedDisk.Inode main =
+                open.isEmpty() ? disk.findOrNull(machine.folder(), names.main()) : file(names.main()).inode;
+        if (main == null ? run.transactions() == 0 || begun > 0 : main.isLeased) {
             hasEnded = main == null;
             return false;
         }
-        var _ = file(MAIN);
-        image = oracle.found(machine);
-        if (disk.findOrNull(machine.folder(), JOURNAL) != null || disk.findOrNull(machine.folder(), WAL) != null) {
-            locked(MAIN, this::recover);
+        // A lease blocks the call, which has resolved the name by then.
+        if (file(names.main()).inode.readLeases > 0) {
+            return false;
+        }
+        image = oracle.found(machine, names.main());
+        if (disk.findOrNull(machine.folder(), names.journal()) != null
+                || disk.findOrNull(machine.folder(), names.wal()) != null) {
+            locked(names.main(), this::recover);
         }
         then(this::transact);
         return true;
     }
 
     private void recover() {
-        then(() -> sync(WAL));
+        then(() -> sync(names.wal()));
         writeMain(image);
-        List.of(JOURNAL, INDEX, WAL).forEach(path -> then(() -> unlink(path)));
+        List.of(names.journal(), names.index(), names.wal()).forEach(path -> then(() -> unlink(path)));
         logEnd = 0;
     }
 
     private void transact() {
-        if (disk.findOrNull(machine.folder(), MAIN) != file(MAIN).inode
-                || !Arrays.equals(oracle.found(machine), image)) {
+        if (disk.findOrNull(machine.folder(), names.main()) != file(names.main()).inode
+                || !Arrays.equals(oracle.found(machine, names.main()), image)) {
             oracle.violation(machine, "has renamed or replaced an open database");
         }
         if (begun++ < run.transactions()) {
@@ -146,7 +169,7 @@ final class DatabaseProgram {
             } else {
                 commitWithJournal(next, number);
             }
-            then(() -> oracle.confirmed(machine, number));
+            then(() -> oracle.confirmed(machine, names.main(), number));
         }
         then(this::finish);
     }
@@ -154,26 +177,26 @@ final class DatabaseProgram {
     private void finish() {
         if (begun >= run.transactions() || run.isPerRequest()) {
             if (oracle.hasLog()) {
-                locked(MAIN, this::recover);
+                locked(names.main(), this::recover);
             }
             then(begun >= run.transactions() ? this::end : this::closeAll);
         } else if (logEnd > 0 && random.nextInt(4) == 0) {
-            locked(INDEX, () -> writeMain(image));
+            locked(names.index(), () -> writeMain(image));
             logEnd = 0;
         }
     }
 
     private void commitWithJournal(byte[] next, int number) {
         byte[] journal = model.journal(image, next);
-        then(() -> file(JOURNAL));
-        then(() -> write(JOURNAL, 12, Arrays.copyOfRange(journal, 12, journal.length)));
-        locked(MAIN, () -> {
-            then(() -> sync(JOURNAL));
-            then(() -> write(JOURNAL, 0, Arrays.copyOf(journal, 12)));
-            then(() -> sync(JOURNAL));
+        then(() -> file(names.journal()));
+        then(() -> write(names.journal(), 12, Arrays.copyOfRange(journal, 12, journal.length)));
+        locked(names.main(), () -> {
+            then(() -> sync(names.journal()));
+            then(() -> write(names.journal(), 0, Arrays.copyOf(journal, 12)));
+            then(() -> sync(names.journal()));
             writeMain(next);
             then(() -> {
-                unlink(JOURNAL);
+                unlink(names.journal());
                 committed(next, number);
             });
             then(disk.durable()::syncNames);
@@ -182,10 +205,10 @@ final class DatabaseProgram {
 
     private void commitToLog(byte[] next, int number) {
         if (logEnd == 0) {
-            then(() -> file(WAL));
-            then(() -> file(INDEX));
-            then(() -> write(WAL, 0, model.walHeader(random.nextLong())));
-            then(() -> sync(WAL));
+            then(() -> file(names.wal()));
+            then(() -> file(names.index()));
+            then(() -> write(names.wal(), 0, model.walHeader(random.nextLong())));
+            then(() -> sync(names.wal()));
             logEnd = 32;
         }
         List<Integer> pages = model.changedPages(image, next);
@@ -193,10 +216,10 @@ final class DatabaseProgram {
             boolean isLast = page == pages.getLast();
             then(() -> {
                 write(
-                        WAL,
+                        names.wal(),
                         logEnd,
                         model.frame(
-                                file(WAL).inode.bytes,
+                                file(names.wal()).inode.bytes,
                                 logEnd,
                                 page + 1,
                                 model.page(next, page),
@@ -207,7 +230,7 @@ final class DatabaseProgram {
                 }
             });
         }
-        then(() -> sync(WAL));
+        then(() -> sync(names.wal()));
     }
 
     private void committed(byte[] next, int number) {
@@ -216,13 +239,13 @@ final class DatabaseProgram {
     }
 
     private void writeMain(byte[] next) {
-        for (int page : model.changedPages(file(MAIN).inode.bytes, next)) {
-            then(() -> write(MAIN, page * model.pageBytes(), model.page(next, page)));
+        for (int page : model.changedPages(file(names.main()).inode.bytes, next)) {
+            then(() -> write(names.main(), page * model.pageBytes(), model.page(next, page)));
         }
-        if (file(MAIN).inode.bytes.length > next.length) {
-            then(() -> disk.setBytes(file(MAIN), next));
+        if (file(names.main()).inode.bytes.length > next.length) {
+            then(() -> disk.setBytes(file(names.main()), next));
         }
-        then(() -> sync(MAIN));
+        then(() -> sync(names.main()));
     }
 
     private void locked(RelativePath path, Runnable plan) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs applications with a SQLite database on simulated clusters. [DatabaseOracle] checks every run.
@@ -36,6 +37,25 @@ final class DatabaseSimulationTest {
     @Test
     void killsAndPowerLossesLoseNoTransaction() throws IOException, InterruptedException {
         assertThat(Soak.run(1, Effort.of(40, 2000), DatabaseOracle::script)).isEmpty();
+    }
+
+    @Test
+    void renamedLinkedDeletedIgnoredAndRewoundDatabasesLoseNoTransaction() throws IOException, InterruptedException {
+        assertThat(Soak.run(1, Effort.of(40, 2000), DatabaseChores::script)).isEmpty();
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @CsvSource({
+        "46, a short series of failed captures releases no rename",
+        "92, a rename waits for a database that has changed while the node was down",
+        "165, a database that could not be read is not reported after its rename",
+        "204, a rename waits for the edition that has replaced a database",
+        "225, a rename waits for that edition while it is being scanned",
+        "389, the empty log of an empty database is not replicated",
+        "447, a rename is not committed just before that edition"
+    })
+    void choresThatOnceFailed(long seed, String rule) throws IOException, InterruptedException {
+        assertThat(Soak.run(seed, 1, DatabaseChores::script)).as(rule).isEmpty();
     }
 
     @ParameterizedTest
@@ -127,7 +147,7 @@ final class DatabaseSimulationTest {
         Simulation simulation = played(seed, lines);
         DatabaseOracle oracle = simulation.databases().orElseThrow();
 
-        assertThat(oracle.transactionsIn(oracle.found(simulation.machine(3))).stream())
+        assertThat(oracle.transactionsIn(oracle.found(simulation.machine(3), DatabaseProgram.MAIN)).stream())
                 .containsAll(oracle.confirmedOn(simulation.machine(machine)).stream()
                         .boxed()
                         .toList());

@@ -27,6 +27,7 @@ final class FreshSeeds {
         for (long seed = first; System.nanoTime() < endNanos; seed += SEEDS_AT_ONCE) {
             violations.addAll(Soak.run(seed, SEEDS_AT_ONCE, Soak::withAnyOptionsOrUpgrade));
             violations.addAll(Soak.run(seed, SEEDS_AT_ONCE / 10, DatabaseOracle::script));
+            violations.addAll(Soak.run(seed, SEEDS_AT_ONCE / 10, DatabaseChores::script));
         }
         assertThat(violations).isEmpty();
     }

@@ -440,7 +440,7 @@ final class Ledger {
 
     /// A SQLite database is updated in place, which [DatabaseOracle] checks.
     private static boolean isDatabase(RelativePath path) {
-        return path.equals(DatabaseProgram.MAIN) || path.equals(DatabaseProgram.JOURNAL);
+        return path.toString().matches(".*[.]db(-journal)?");
     }
 
     void writes(SimulatedMachine machine, Inode inode, RelativePath path) {

@@ -140,6 +140,10 @@ final class Operators {
         return script.with(lines);
     }
 
+    boolean hasFilled() {
+        return hasFilled;
+    }
+
     void give(Happening.Order order) {
         switch (order) {
             case Happening.Syncs(int machine) -> sync(simulation.machine(machine));

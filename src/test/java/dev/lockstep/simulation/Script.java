@@ -40,6 +40,7 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
                 acts.machine() == LoneWriter.MACHINE && !(acts.step() instanceof UserStep.SaveRules);
             case Happening.Locks _,
                     Happening.UsesDatabase _,
+                    Happening.HandlesDatabase _,
                     Happening.PowerLost _,
                     Happening.DiskFails _,
                     Happening.PowerLostEverywhere _,
@@ -208,6 +209,9 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
                 boolean isEager,
                 int diesAfterCalls)
                 implements Happening {}
+
+        /// An administrator or a second program does something with a database.
+        record HandlesDatabase(int machine, DatabaseChores.Chore chore) implements Happening {}
 
         /// An administrator's command. If a script contains a command, the nodes also run their
         /// [SimulatedUpkeep].

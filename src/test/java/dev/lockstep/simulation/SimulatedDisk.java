@@ -77,6 +77,8 @@ final class SimulatedDisk {
         int writers;
         /// Whether the node has a write lease, for which a [DatabaseProgram] waits.
         boolean isLeased;
+        /// Only a [DatabaseProgram] waits for these.
+        int readLeases;
         boolean isLockedByNode;
         boolean isLockedByProgram;
         /// The number of times that the file has been opened for writing.

@@ -23,6 +23,7 @@ final class SimulatedFileHandle implements FileHandle {
     private boolean isRaced;
     private boolean isClosed;
     private int opened;
+    private boolean hasReadLease;
     private boolean hasWriteLease;
     private boolean hasLock;
 
@@ -117,7 +118,7 @@ final class SimulatedFileHandle implements FileHandle {
 
     @Override
     public void allocate(long bytes) {
-        throw new IllegalStateException("a simulated node has no reserve of disk space");
+        process.changes("fallocate", path);
     }
 
     @Override
@@ -195,7 +196,12 @@ final class SimulatedFileHandle implements FileHandle {
     @Override
     public boolean tryToHoldOffWriters() throws FolderException {
         opened = dentry.inode.opened;
-        return !hasOpenWriters();
+        boolean isAlone = !hasOpenWriters();
+        if (isAlone && !hasReadLease) {
+            hasReadLease = true;
+            dentry.inode.readLeases++;
+        }
+        return isAlone;
     }
 
     @Override
@@ -215,6 +221,12 @@ final class SimulatedFileHandle implements FileHandle {
     }
 
     @Override
+    public boolean isLockRefused(long offset, long bytes, boolean isExclusive) {
+        process.looks("lock", path);
+        return dentry.inode.isLockedByProgram;
+    }
+
+    @Override
     public boolean isLeased() {
         return process.node().map(node -> node.machine().hasLeases()).orElse(true);
     }
@@ -231,6 +243,7 @@ final class SimulatedFileHandle implements FileHandle {
         if (!isClosed) {
             isClosed = true;
             dentry.inode.isLeased &= !hasWriteLease;
+            dentry.inode.readLeases -= hasReadLease ? 1 : 0;
             dentry.inode.isLockedByNode &= !hasLock;
             process.node().ifPresent(node -> node.closed(this));
             disk.closed(dentry, isWriting);

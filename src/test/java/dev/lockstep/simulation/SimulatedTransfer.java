@@ -3,6 +3,7 @@ package dev.lockstep.simulation;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Member;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
@@ -114,6 +115,11 @@ final class SimulatedTransfer implements PeerContents, PeerLink {
         at(peer, other -> other.serve(method, request, answer));
         answer.completeExceptionally(new IOException("no answer"));
         return answer;
+    }
+
+    @Override
+    public CompletableFuture<List<NodeId>> whereOpen(EntryId entry, boolean countsReaders) {
+        return transfer.whereOpen(entry, countsReaders);
     }
 
     @Override

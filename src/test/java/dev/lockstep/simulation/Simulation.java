@@ -410,6 +410,8 @@ final class Simulation {
             case Script.Happening.Locks run -> Objects.requireNonNull(locks).start(run);
             case Script.Happening.UsesDatabase run ->
                 Objects.requireNonNull(databases).start(run);
+            case Script.Happening.HandlesDatabase(int machine, DatabaseChores.Chore chore) ->
+                Objects.requireNonNull(databases).chores().run(machine(machine), chore);
             case Script.Happening.Order order ->
                 Objects.requireNonNull(operators).give(order);
         }
@@ -562,6 +564,7 @@ final class Simulation {
                 ledger.committed(logIndex);
                 follower.committed(catalog, logIndex);
                 erasures().ifPresent(oracle -> oracle.committed(catalog));
+                databases().ifPresent(oracle -> oracle.chores().committed(catalog));
                 for (JournalLine line : catalog.<List<JournalLine>>read(view -> view.journal(logIndex - 1, 1))) {
                     namedPaths.add(line.path());
                     ledger.growth().committed(line);

@@ -101,6 +101,9 @@ final class Soak {
         if (Boolean.getBoolean("lockstep.databases")) {
             return DatabaseOracle.script(seed);
         }
+        if (Boolean.getBoolean("lockstep.chores")) {
+            return DatabaseChores.script(seed);
+        }
         if (Boolean.getBoolean("lockstep.rewinds")) {
             return RewindOracle.script(seed);
         }

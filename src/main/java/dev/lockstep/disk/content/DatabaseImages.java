@@ -10,12 +10,14 @@ import dev.lockstep.disk.content.space.Reservations;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.RenameMode;
+import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.sqlite.Capture;
 import dev.lockstep.disk.sqlite.DatabaseFiles;
+import dev.lockstep.disk.sqlite.ExclusiveDatabase;
+import dev.lockstep.disk.sqlite.Space;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Stages the images of SQLite databases. The methods block. Thread-safe.
@@ -27,7 +29,10 @@ public final class DatabaseImages {
     private final Reservations reservations;
 
     /// @param changedBytes the size of the blocks that differ from the previous image
-    public record Image(Content.File content, DatabaseFiles.Stamps stamps, long changedBytes) {}
+    public record Image(Content.File content, Capture.Copied source, long changedBytes) {}
+
+    /// The result of [#stage], which has either an image or a hindrance.
+    public record Attempt(Optional<Image> image, Optional<Capture.Hindrance> hindrance) {}
 
     DatabaseImages(FolderRoot state, ContentStore store, Reservations reservations) {
         this.state = state;
@@ -36,13 +41,13 @@ public final class DatabaseImages {
     }
 
     /// Stages the current image durably, see [Capture#into].
-    public Optional<Image> stage(Capture capture, BooleanSupplier mayLock, Content previous) throws IOException {
+    public Attempt stage(Capture capture, Content previous) throws IOException {
         RelativePath part = store.files().partPath("image");
-        try (var _ = reservations.pruning().add(capture.files().stamps().main().sizeBytes());
+        try (Reservations.Reservation reservation = reservations.pruning();
                 FileHandle file = state.createExclusive(part, 0600)) {
-            Optional<DatabaseFiles.Stamps> stamps = capture.into(file, mayLock);
-            if (stamps.isEmpty()) {
-                return Optional.empty();
+            Capture.Answer result = capture.into(file, renewing(reservation));
+            if (!(result instanceof Capture.Copied copied)) {
+                return new Attempt(Optional.empty(), Optional.of((Capture.Hindrance) result));
             }
             long sizeBytes = file.stamp().sizeBytes();
             Content.File content = new Content.File(FileDigests.of(file, sizeBytes), sizeBytes);
@@ -52,10 +57,38 @@ public final class DatabaseImages {
                 state.rename(part, state, staged, RenameMode.REPLACE);
                 store.files().remember(content.digest(), state.stat(staged));
             }
-            return Optional.of(
-                    new Image(content, stamps.get(), content.equals(previous) ? 0 : changedBytes(file, previous)));
+            long changedBytes = content.equals(previous) ? 0 : changedBytes(file, previous);
+            return new Attempt(Optional.of(new Image(content, copied, changedBytes)), Optional.empty());
         } finally {
             state.unlinkIfThere(part);
+        }
+    }
+
+    /// Writes an image into a database, see [ExclusiveDatabase#update].
+    ///
+    /// @param image null keeps the present image
+    public DatabaseFiles.Stamps update(ExclusiveDatabase database, Content.@Nullable File image, long mtimeNanos)
+            throws IOException {
+        boolean isOnOwnDisk = database.main().stamp().device() == Inode.ROOT.device();
+        try (Reservations.Reservation reservation = reservations.pruning();
+                FileHandle source = image == null ? null : open(image)) {
+            // Another disk has no log to protect. The update allocates its blocks before it takes effect.
+            return database.update(source, mtimeNanos, isOnOwnDisk ? renewing(reservation) : Space.RESERVED);
+        }
+    }
+
+    private static Space renewing(Reservations.Reservation reservation) {
+        return bytes -> {
+            reservation.close();
+            var _ = reservation.add(bytes);
+        };
+    }
+
+    /// Removes this node's extra copy of an image, if a file in the folder has the same bytes.
+    public void unpin(Content.File image) throws IOException {
+        if (store.inFolder().has(image.digest())) {
+            store.staged().drop(image.digest());
+            store.files().removeOld(image.digest());
         }
     }
 

@@ -15,10 +15,11 @@ import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
-import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.disk.sqlite.DatabaseFiles;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ public final class FolderContents {
     private final InlineContents inline;
     private final Map<Digest, ProposedFile> proposed = new ConcurrentHashMap<>();
 
-    private record ProposedFile(RelativePath path, Stamp stamp, Optional<RelativePath> grownAt, boolean isImage) {}
+    private record ProposedFile(RelativePath path, Stamp stamp, Optional<RelativePath> grownAt, FileKind kind) {}
 
     /// @param staged the directory with the deleted trees whose files are on their way to the history
     FolderContents(FolderRoot folder, Location staged, FolderIndex index, InlineContents inline) {
@@ -72,18 +73,18 @@ public final class FolderContents {
     }
 
     /// Opens the locally changed file that a pending proposal has registered for this digest. Returns null if
-    /// there is no such file, if the file is a database, or if the file has been modified since.
+    /// there is no such file, if the content is not in that file, or if the file has been modified since.
     @Nullable
     OpenContent openProposed(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
-        return own == null || own.isImage() ? null : openAt(folder, own.path(), own.stamp());
+        return own == null || !own.kind().isContentInFile() ? null : openAt(folder, own.path(), own.stamp());
     }
 
     /// Like [#openProposed], but also accepts a file that has grown since it was scanned.
     @Nullable
     OpenContent openGrown(Digest digest) throws IOException {
         ProposedFile own = proposed.get(digest);
-        if (own == null || own.isImage()) {
+        if (own == null || !own.kind().isContentInFile()) {
             return null;
         }
         FileHandle file = folder.openRead(own.path());
@@ -113,9 +114,8 @@ public final class FolderContents {
     ///     this content
     /// @param grownAt the path of the previous revision if the file has grown, and empty otherwise. After a
     ///     rename, this path differs from `path`
-    public void propose(Digest digest, RelativePath path, Stamp stamp, Optional<RelativePath> grownAt) {
-        boolean isImage = index.databases().contains(Inode.of(stamp, new DiskName(Inode.ROOT, path.name())));
-        proposed.put(digest, new ProposedFile(path, stamp, grownAt, isImage));
+    public void propose(Digest digest, RelativePath path, Stamp stamp, FileKind kind, Optional<RelativePath> grownAt) {
+        proposed.put(digest, new ProposedFile(path, stamp, grownAt, kind));
     }
 
     NeighbouringFiles neighbours(ContentStore store) {
@@ -181,11 +181,10 @@ public final class FolderContents {
         return Optional.ofNullable(proposed.get(digest)).map(own -> own.stamp().attributes());
     }
 
-    /// Returns whether, according to the folder index, the file at this path has this digest. A live database
-    /// never counts.
+    /// Returns whether, according to the folder index, the file at this path has this digest.
     public boolean isAt(RelativePath path, Digest digest) {
         return index.byContent(digest, CANDIDATES_MAX).stream()
-                .anyMatch(held -> path.equals(index.path(held)) && !isLiveDatabase(held));
+                .anyMatch(held -> path.equals(index.path(held)) && held.kind().isContentInFile());
     }
 
     /// Returns whether, according to the folder index, the local file of this catalog entry has this content.
@@ -216,6 +215,16 @@ public final class FolderContents {
     public boolean holds(EntryId entry, Content content) {
         IndexRecord record = index.main(entry);
         return Io.orElse(() -> record != null && record.content().equals(content) && isUnchanged(record), false);
+    }
+
+    /// Returns whether the local file of an entry is a SQLite database that a program has open.
+    ///
+    /// @param countsReaders whether a program counts that cannot write to it
+    public boolean isOpenDatabase(EntryId entry, boolean countsReaders) throws IOException {
+        IndexRecord record = index.main(entry);
+        RelativePath path = record == null ? null : index.path(record);
+        DatabaseFiles files = path == null ? null : new DatabaseFiles(folder, path);
+        return files != null && files.exists() && (files.isOpen() || (countsReaders && files.isOpenInAnyMode()));
     }
 
     /// Opens the file at a path in the folder.
@@ -255,10 +264,10 @@ public final class FolderContents {
         return at == null ? null : openAt(at.root(), at.path(), held.stamp());
     }
 
-    /// Returns null for a live database, whose bytes may differ from its image. The image therefore counts as
-    /// still needed, which pins it in the staging directory or the history.
+    /// Returns null if the content is not in the file. It then counts as still needed, which pins it in the staging
+    /// directory or the history.
     private @Nullable Location locate(IndexRecord held) {
-        if (isLiveDatabase(held)) {
+        if (!held.kind().isContentInFile()) {
             return null;
         }
         RelativePath path = index.path(held);
@@ -286,9 +295,5 @@ public final class FolderContents {
         } catch (FolderException gone) {
             return null;
         }
-    }
-
-    boolean isLiveDatabase(IndexRecord file) {
-        return index.databases().contains(file.inode());
     }
 }

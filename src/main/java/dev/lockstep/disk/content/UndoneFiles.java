@@ -138,16 +138,16 @@ public final class UndoneFiles {
 
     private boolean isAsObserved(Written written) throws IOException {
         Stamp now = folder.stat(written.path());
-        return contents.inFolder().isLiveDatabase(written.observed())
+        return !written.observed().kind().isContentInFile()
                 || (now != null && now.isUnchangedSince(written.observed().stamp()));
     }
 
     private boolean copy(Written written) throws IOException {
         switch (written.observed().content()) {
             case Content.File content -> {
-                try (FileHandle from = contents.inFolder().isLiveDatabase(written.observed())
-                        ? contents.images().open(content)
-                        : folder.openRead(written.path())) {
+                try (FileHandle from = written.observed().kind().isContentInFile()
+                        ? folder.openRead(written.path())
+                        : contents.images().open(content)) {
                     return copy(written, content, from);
                 }
             }

@@ -102,6 +102,9 @@ public interface FileHandle extends EntryPermissions, AutoCloseable {
     /// @return false if a program holds a conflicting lock
     boolean tryLock(long offset, long bytes, boolean isExclusive) throws FolderException;
 
+    /// Returns whether [#tryLock] would fail, without taking the lock. A length of 0 stands for the rest of the file.
+    boolean isLockRefused(long offset, long bytes, boolean isExclusive) throws FolderException;
+
     /// Whether a program has tried to open the file for writing since [#tryToHoldOffWriters], and is now blocked.
     boolean isAwaited() throws FolderException;
 

@@ -161,6 +161,12 @@ public interface FolderRoot extends AutoCloseable {
 
     FreeSpace freeSpace() throws FolderException;
 
+    /// Returns the inode numbers of the files on this machine that programs have locked, on any file system. Blocks
+    /// for some milliseconds.
+    default Set<Long> lockedInodes() throws IOException {
+        return Set.of();
+    }
+
     /// Returns whether a file is on tmpfs or ramfs. There, a write through a memory mapping may leave the stat
     /// data unchanged, and no disk can damage the content.
     ///

@@ -30,7 +30,9 @@ final class NativeFileHandle implements FileHandle {
     private static final int WRITE_AND_WAIT = 7;
     private static final long TO_THE_END = 0;
     private static final int LEASE_READ = 0;
+    private static final int GET_LOCK = 36;
     private static final int SET_LOCK = 37;
+    private static final short UNLOCKED = 2;
     private static final int LEASE_WRITE = 1;
     private static final int LEASE_NONE = 2;
     private static final int SIGNAL_IO = 29;
@@ -383,10 +385,23 @@ final class NativeFileHandle implements FileHandle {
     @Override
     public boolean tryLock(long offset, long bytes, boolean isExclusive) throws FolderException {
         try (Arena arena = Arena.ofConfined()) {
-            // The fields of struct flock are the type, the start, the length and the process.
-            MemorySegment lock = arena.allocateFrom(ValueLayout.JAVA_LONG, isExclusive ? 1 : 0, offset, bytes, 0);
+            MemorySegment lock = range(arena, offset, bytes, isExclusive);
             return isGranted(descriptor.call(SystemCall.FCNTL, SET_LOCK, lock.address(), 0), "lock");
         }
+    }
+
+    @Override
+    public boolean isLockRefused(long offset, long bytes, boolean isExclusive) throws FolderException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment lock = range(arena, offset, bytes, isExclusive);
+            NativeFolderRoot.require(descriptor.call(SystemCall.FCNTL, GET_LOCK, lock.address(), 0), "lock", path);
+            return lock.get(ValueLayout.JAVA_SHORT, 0) != UNLOCKED;
+        }
+    }
+
+    /// The fields of struct flock are the type, the start, the length and the process.
+    private static MemorySegment range(Arena arena, long offset, long bytes, boolean isExclusive) {
+        return arena.allocateFrom(ValueLayout.JAVA_LONG, isExclusive ? 1 : 0, offset, bytes, 0);
     }
 
     private boolean isGranted(long result, String operation) throws FolderException {

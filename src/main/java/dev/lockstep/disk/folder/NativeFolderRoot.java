@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
@@ -304,6 +305,11 @@ public final class NativeFolderRoot implements FolderRoot {
             require(size, "read symlink", path);
             return Bytes.wrap(target.asSlice(0, size).toArray(ValueLayout.JAVA_BYTE));
         });
+    }
+
+    @Override
+    public Set<Long> lockedInodes() throws IOException {
+        return KernelLocks.inodeNumbers();
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.lockstep.disk.index.IndexStore.Write;
 import dev.lockstep.disk.owners.Owners;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,7 +65,7 @@ public final class FolderIndex implements AutoCloseable {
     private static final int CACHE_PART_BYTES = HeapBudget.INDEX_CACHE.bytes() / 16;
 
     private final IndexStore store;
-    private final DatabaseNotes databases;
+
     private @Nullable Workspace workspace;
     private final LruCache<Inode, IndexRecord> records =
             new LruCache<>(this::readRecord, 10 * CACHE_PART_BYTES, _ -> Inode.HEAP_BYTES, IndexRecord::heapBytes);
@@ -93,7 +94,7 @@ public final class FolderIndex implements AutoCloseable {
 
     public FolderIndex(IndexStore store) {
         this.store = store;
-        this.databases = new DatabaseNotes(store);
+
         byte[] count = store.get(RECORD_COUNT);
         if (count == null || count.length < 2 * Long.BYTES) {
             store.scan(new byte[] {BY_INODE}, (key, value) -> {
@@ -109,6 +110,18 @@ public final class FolderIndex implements AutoCloseable {
         if (count != null) {
             write(List.of(new Write(RECORD_COUNT, null)));
         }
+        convertOldNotes();
+    }
+
+    /// Moves what release 1.2 has noted beside the records into the records. Each note is converted atomically.
+    private void convertOldNotes() {
+        store.scan(KindBytes.OLD_NOTES, (key, value) -> {
+            FileKind kind = KindBytes.ofOldNote(ByteBuffer.wrap(value));
+            pending.add(new Write(key, null));
+            names(inode(key, 1)).forEach(record -> putKeepingNames(record.of(kind)));
+            write();
+            return true;
+        });
     }
 
     /// Stores the number and total size of the recorded files, so that the next start does not have to count
@@ -148,8 +161,13 @@ public final class FolderIndex implements AutoCloseable {
         return new ConflictNotes(store);
     }
 
-    public DatabaseNotes databases() {
-        return databases;
+    /// Makes the written records durable. Like a failed write, a failure ends the node.
+    public void sync() {
+        try {
+            store.sync();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     public SyncNotes notes() {
@@ -358,6 +376,13 @@ public final class FolderIndex implements AutoCloseable {
         return names;
     }
 
+    /// Returns the records of the files that have this inode number on a disk.
+    public List<IndexRecord> numbered(long device, long number) {
+        List<IndexRecord> found = new ArrayList<>();
+        scan(key(BY_INODE, device, number), (_, value) -> found.add(RecordBytes.decode(value)));
+        return found;
+    }
+
     public List<IndexRecord> byContent(Digest digest, int limit) {
         return found(contentPrefix(digest), limit);
     }
@@ -447,12 +472,16 @@ public final class FolderIndex implements AutoCloseable {
     /// Like [#put], for a file that is missing on disk. If another file is recorded under the same name, [#at]
     /// continues to find that other file.
     public synchronized void putMissing(IndexRecord record) {
+        putKeepingNames(record);
+        write();
+    }
+
+    private void putKeepingNames(IndexRecord record) {
         Inode there = diskNames.get(record.diskName());
         putLater(record);
         if (there != null && !there.equals(record.inode())) {
             setName(record, there);
         }
-        write();
     }
 
     public synchronized void remove(Inode inode) {
@@ -598,6 +627,7 @@ public final class FolderIndex implements AutoCloseable {
     /// because release 1.0.0 would misread them.
     public void propose(ProposalRecord proposal) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(PROPOSAL_BYTES);
+        ByteArrayOutputStream kinds = new ByteArrayOutputStream();
         out.writeBytes(ByteBuffer.allocate(2)
                 .putShort((short) proposal.changes().size())
                 .array());
@@ -607,14 +637,17 @@ public final class FolderIndex implements AutoCloseable {
                     .putShort((short) part.agreed().size())
                     .array());
             for (IndexRecord record : part.agreed()) {
-                out.writeBytes(
-                        RecordBytes.encode(record.seen(record.stamp().having(null), record.isSettled()), encoding));
+                out.writeBytes(RecordBytes.encodeWithoutKind(
+                        record.seen(record.stamp().having(null), record.isSettled()), encoding));
+                KindBytes.put(encoding.clear(), record.kind());
+                kinds.writeBytes(RecordBytes.written(encoding));
             }
         }
-        // The checksum is written last, so that older releases ignore it.
+        // The checksum and the kinds are written last, so that older releases ignore them.
         out.writeBytes(ByteBuffer.allocate(Long.BYTES)
                 .putLong(proposal.receipt().checksum())
                 .array());
+        out.writeBytes(kinds.toByteArray());
         write(List.of(new Write(proposalKey(proposal.operation()), out.toByteArray())));
     }
 
@@ -626,11 +659,22 @@ public final class FolderIndex implements AutoCloseable {
             OperationId operation = new OperationId(node, at.getLong(), at.getLong());
             ByteBuffer in = ByteBuffer.wrap(value);
             List<ProposalRecord.RecordedChange> parts = parts(in);
-            all.add(new ProposalRecord(
-                    new Receipt(operation, in.hasRemaining() ? in.getLong() : Receipt.UNKNOWN), parts));
+            Receipt receipt = new Receipt(operation, in.hasRemaining() ? in.getLong() : Receipt.UNKNOWN);
+            all.add(new ProposalRecord(receipt, in.hasRemaining() ? withKinds(parts, in) : parts));
             return true;
         });
         return all;
+    }
+
+    private static List<ProposalRecord.RecordedChange> withKinds(
+            List<ProposalRecord.RecordedChange> parts, ByteBuffer in) {
+        return parts.stream()
+                .map(part -> new ProposalRecord.RecordedChange(
+                        part.kind(),
+                        part.agreed().stream()
+                                .map(record -> record.of(KindBytes.kind(in)))
+                                .toList()))
+                .toList();
     }
 
     private List<ProposalRecord.RecordedChange> parts(ByteBuffer in) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Describes a local file as it was when it last matched the cluster's catalog. If the file on disk differs from
 /// this record, a user has changed the file.
 ///
+/// @param content the bytes of the file, unless its `kind` says otherwise
 /// @param revision the commit that produced `content`; the next edit is based on this revision
 /// @param isSpare whether this file is an additional file for an entry that already has one. This happens if two
 ///     directories were merged or a file was saved twice
@@ -31,7 +32,8 @@ public record IndexRecord(
         Optional<Intent> intent,
         Stamp stamp,
         boolean isSettled,
-        Writer writer) {
+        Writer writer,
+        FileKind kind) {
     /// The name and the attributes that this node is about to give the file.
     ///
     /// @param longer the content that the file will have after this node has appended to it; empty if no append
@@ -48,48 +50,98 @@ public record IndexRecord(
         DiskName now = seenAt.equals(intent.get().diskName()) ? seenAt : diskName;
         Attributes then = seen.equals(intent.get().attributes()) ? seen : attributes;
         return new IndexRecord(
-                id, inode, now, content, revision, then, isSpare, Optional.empty(), stamp, isSettled, writer);
+                id, inode, now, content, revision, then, isSpare, Optional.empty(), stamp, isSettled, writer, kind);
     }
 
     public IndexRecord at(DiskName other) {
         return new IndexRecord(
-                id, inode, other, content, revision, attributes, isSpare, intent, stamp, isSettled, writer);
+                id, inode, other, content, revision, attributes, isSpare, intent, stamp, isSettled, writer, kind);
     }
 
+    /// Returns this record for another file, which is a plain one until it has been scanned.
     public IndexRecord on(Inode other) {
         return new IndexRecord(
-                id, other, diskName, content, revision, attributes, isSpare, intent, stamp, isSettled, writer);
+                id,
+                other,
+                diskName,
+                content,
+                revision,
+                attributes,
+                isSpare,
+                intent,
+                stamp,
+                isSettled,
+                writer,
+                FileKind.PLAIN);
+    }
+
+    public IndexRecord of(FileKind other) {
+        return new IndexRecord(
+                id, inode, diskName, content, revision, attributes, isSpare, intent, stamp, isSettled, writer, other);
     }
 
     public IndexRecord holding(Content other, Revision otherRevision) {
         return new IndexRecord(
-                id, inode, diskName, other, otherRevision, attributes, isSpare, intent, stamp, isSettled, writer);
+                id, inode, diskName, other, otherRevision, attributes, isSpare, intent, stamp, isSettled, writer, kind);
     }
 
     public IndexRecord with(Attributes other) {
         return new IndexRecord(
-                id, inode, diskName, content, revision, other, isSpare, intent, stamp, isSettled, writer);
+                id, inode, diskName, content, revision, other, isSpare, intent, stamp, isSettled, writer, kind);
     }
 
     public IndexRecord seen(Stamp other, boolean isOtherSettled) {
         return new IndexRecord(
-                id, inode, diskName, content, revision, attributes, isSpare, intent, other, isOtherSettled, writer);
+                id,
+                inode,
+                diskName,
+                content,
+                revision,
+                attributes,
+                isSpare,
+                intent,
+                other,
+                isOtherSettled,
+                writer,
+                kind);
     }
 
     public IndexRecord openBy(Writer other) {
         return new IndexRecord(
-                id, inode, diskName, content, revision, attributes, isSpare, intent, stamp, isSettled, other);
+                id, inode, diskName, content, revision, attributes, isSpare, intent, stamp, isSettled, other, kind);
     }
 
     /// Returns a copy of this record in which the local file represents a different catalog entry.
     public IndexRecord being(EntryId other, Revision now, boolean asSpare) {
         return new IndexRecord(
-                other, inode, diskName, content, now, attributes, asSpare, Optional.empty(), stamp, isSettled, writer);
+                other,
+                inode,
+                diskName,
+                content,
+                now,
+                attributes,
+                asSpare,
+                Optional.empty(),
+                stamp,
+                isSettled,
+                writer,
+                kind);
     }
 
     public IndexRecord spare(boolean becomesSpare) {
         return new IndexRecord(
-                id, inode, diskName, content, revision, attributes, becomesSpare, intent, stamp, isSettled, writer);
+                id,
+                inode,
+                diskName,
+                content,
+                revision,
+                attributes,
+                becomesSpare,
+                intent,
+                stamp,
+                isSettled,
+                writer,
+                kind);
     }
 
     /// Returns a copy of this record that notes a planned rename or attribute change of the file. Write the copy
@@ -101,12 +153,13 @@ public record IndexRecord(
     /// Returns a copy of this record that notes a planned append to the file. Write the copy to the folder index
     /// before appending.
     public IndexRecord appending(Content longer) {
-        return with(Optional.of(new Intent(diskName, attributes, Optional.of(longer))));
+        return with(Optional.of(new Intent(diskName, attributes, Optional.of(longer))))
+                .of(FileKind.GROWING);
     }
 
     IndexRecord with(Optional<Intent> next) {
         return new IndexRecord(
-                id, inode, diskName, content, revision, attributes, isSpare, next, stamp, isSettled, writer);
+                id, inode, diskName, content, revision, attributes, isSpare, next, stamp, isSettled, writer, kind);
     }
 
     /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1 compiler.
@@ -123,6 +176,7 @@ public record IndexRecord(
                 && attributes.equals(that.attributes)
                 && intent.equals(that.intent)
                 && stamp.equals(that.stamp)
+                && kind.equals(that.kind)
                 && writer.isMidway() == that.writer.isMidway()
                 && writer.isOvertaken() == that.writer.isOvertaken();
     }

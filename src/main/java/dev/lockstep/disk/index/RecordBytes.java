@@ -21,7 +21,7 @@ import java.util.Optional;
 /// Encodes and decodes the records of the folder index. The format is local, and is never sent to other nodes.
 final class RecordBytes {
     /// An upper bound on the size of an encoded record without long access control lists.
-    static final int BYTES_MAX = (12 << 10) + 3 * ExtendedAttributes.BYTES_MAX + 16;
+    static final int BYTES_MAX = (12 << 10) + 3 * ExtendedAttributes.BYTES_MAX + 16 + KindBytes.BYTES_MAX;
     private static final int USUAL_LIST_CHARS_MAX = 512;
     private static final int UTF8_BYTES_PER_CHAR_MAX = 3;
     /// Stands in for a length that does not fit into two bytes. The length then follows in four bytes.
@@ -48,7 +48,9 @@ final class RecordBytes {
     private RecordBytes() {}
 
     static IndexRecord decode(byte[] encoded) {
-        return record(ByteBuffer.wrap(encoded));
+        ByteBuffer in = ByteBuffer.wrap(encoded);
+        IndexRecord record = record(in);
+        return in.hasRemaining() ? record.of(KindBytes.kind(in)) : record;
     }
 
     static boolean isSpare(byte[] encoded) {
@@ -63,6 +65,19 @@ final class RecordBytes {
 
     /// @param usual a buffer of [#BYTES_MAX] bytes, which is overwritten
     static byte[] encode(IndexRecord record, ByteBuffer usual) {
+        ByteBuffer out = fields(record, usual);
+        if (!(record.kind() instanceof FileKind.Plain)) {
+            KindBytes.put(out, record.kind());
+        }
+        return written(out);
+    }
+
+    /// Like [#encode], for a record that other data follow. [#record] reads it.
+    static byte[] encodeWithoutKind(IndexRecord record, ByteBuffer usual) {
+        return written(fields(record, usual));
+    }
+
+    private static ByteBuffer fields(IndexRecord record, ByteBuffer usual) {
         int listChars = record.attributes().group().length()
                 + record.intent()
                         .map(intent -> intent.attributes().group().length())
@@ -72,7 +87,7 @@ final class RecordBytes {
                 ? usual.clear()
                 : ByteBuffer.allocate(BYTES_MAX + UTF8_BYTES_PER_CHAR_MAX * listChars);
         put(out, record);
-        return written(out);
+        return out;
     }
 
     private static void put(ByteBuffer out, IndexRecord record) {
@@ -176,7 +191,8 @@ final class RecordBytes {
                 intent,
                 stamp,
                 isSettled,
-                new Writer((flags & IS_MIDWAY) != 0, (flags & IS_OVERTAKEN) != 0));
+                new Writer((flags & IS_MIDWAY) != 0, (flags & IS_OVERTAKEN) != 0),
+                FileKind.PLAIN);
         IndexRecord plain = (flags & IS_APPENDING) == 0 ? record : record.appending(content(in));
         return (flags & HAS_EXTENDED) == 0 ? plain : withExtended(plain, in);
     }

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,9 @@ public enum CompanionFile {
     WAL_INDEX("-shm");
 
     public static final List<CompanionFile> ALL = List.of(values());
+
+    private static final Pattern SUPER_SUFFIX = Pattern.compile("-mj[0-9A-F]{6}9[0-9A-F]{2}");
+    private static final int SUPER_SUFFIX_BYTES = 12;
 
     @SuppressWarnings("ImmutableEnumChecker") // Bytes is immutable
     private final Bytes suffix;
@@ -43,6 +47,20 @@ public enum CompanionFile {
     public static Optional<Name> databaseOf(Name name) {
         return Optional.ofNullable(of(name))
                 .map(one -> new Name(name.bytes().slice(0, name.bytes().size() - one.suffix.size())));
+    }
+
+    /// Returns the database that a super-journal with this name would belong to. Such a file exists during a commit to
+    /// several attached databases.
+    public static Optional<Name> databaseOfSuperJournal(Name name) {
+        int start = name.bytes().size() - SUPER_SUFFIX_BYTES;
+        boolean isOne = start > 2
+                && name.bytes().unsafeArray()[start] == '-'
+                && SUPER_SUFFIX
+                        .matcher(name.bytes()
+                                .slice(start, start + SUPER_SUFFIX_BYTES)
+                                .toUtf8())
+                        .matches();
+        return isOne ? Optional.of(new Name(name.bytes().slice(0, start))) : Optional.empty();
     }
 
     public static List<Name> namesBeside(Name database) {

@@ -58,14 +58,67 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
         return pageBytes > 0 && sizeBytes % pageBytes == 0;
     }
 
-    /// Returns whether the path is a database, or a file whose first transaction has not written the header yet.
+    /// Returns whether the path has SQLite's header. A first transaction that exceeds SQLite's cache writes that header
+    /// last, so the header of its journal counts too.
     public boolean exists() throws IOException {
         try (FileHandle file = open(path)) {
             ByteBuffer header = PageFile.header(file);
             return file != null
                     && (PageFile.sizeIn(header) > 0
-                            || file.stamp().sizeBytes() == 0
-                            || (header.getLong(0) == 0 && has(CompanionFile.JOURNAL)));
+                            || (file.stamp().sizeBytes() > 0
+                                    && header.getLong(0) == 0
+                                    && RollbackJournal.hasMagic(header(CompanionFile.JOURNAL))));
+        }
+    }
+
+    /// Returns whether the main file has all the pages that its header counts.
+    public boolean isComplete() throws IOException {
+        try (FileHandle file = root.openRead(path)) {
+            return PageFile.isComplete(PageFile.header(file), file.stamp().sizeBytes());
+        }
+    }
+
+    /// Returns whether a companion has pages, so that the main file may differ from the image.
+    public boolean hasDataBeside() throws IOException {
+        try (FileHandle log = open(beside(CompanionFile.WAL))) {
+            return (log != null && WriteAheadLog.hasFrames(log))
+                    || RollbackJournal.isBegun(header(CompanionFile.JOURNAL));
+        }
+    }
+
+    /// Returns whether a program is in the middle of a transaction that writes.
+    public boolean isInTransaction() throws IOException {
+        try (FileHandle main = root.openRead(path);
+                FileHandle index = open(beside(CompanionFile.WAL_INDEX))) {
+            // With locking_mode=EXCLUSIVE, a program keeps its locks between two transactions.
+            return (index != null && index.isLockRefused(WriteAheadLog.WRITER_BYTE, 1, false))
+                    || (main.isLockRefused(PageFile.RESERVED_BYTE, 1, false)
+                            && RollbackJournal.isBegun(header(CompanionFile.JOURNAL)));
+        }
+    }
+
+    /// Returns whether a program uses the database in WAL mode, but has its log elsewhere. That happens if a container
+    /// mounts only the main file.
+    public boolean isLogElsewhere() throws IOException {
+        try (FileHandle main = root.openRead(path)) {
+            return PageFile.isInWalMode(PageFile.header(main))
+                    && main.isLockRefused(PageFile.SHARED_FIRST_BYTE, PageFile.SHARED_BYTES, true)
+                    && stat(beside(CompanionFile.WAL)) == null;
+        }
+    }
+
+    /// Returns whether a program may be changing the main file, and no companion beside it could undo that. The
+    /// program's journal is then in memory, or in a container.
+    boolean isWrittenWithoutJournal(FileHandle main) throws IOException {
+        return main.isLockRefused(
+                        PageFile.SHARED_FIRST_BYTE, PageFile.SHARED_BYTES, PageFile.isInWalMode(PageFile.header(main)))
+                && stat(beside(CompanionFile.JOURNAL)) == null
+                && stat(beside(CompanionFile.WAL)) == null;
+    }
+
+    ByteBuffer header(CompanionFile companion) throws IOException {
+        try (FileHandle file = open(beside(companion))) {
+            return PageFile.header(file);
         }
     }
 
@@ -102,16 +155,19 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
             }
             boolean isBlank = header.getLong(0) == 0
                     || (companion == CompanionFile.WAL_INDEX && file.stamp().sizeBytes() == RESET_INDEX_BYTES);
-            Stamp stamp = isBlank ? stat(path) : null;
-            try (FileHandle main = stamp != null && stamp.sizeBytes() > 0 ? open(path) : null) {
-                return stamp != null && (stamp.sizeBytes() == 0 || PageFile.sizeIn(PageFile.header(main)) > 0);
+            try (FileHandle main = isBlank ? open(path) : null) {
+                // A power loss during the first transaction can leave a journal of zeros.
+                boolean isFirst = main != null
+                        && main.stamp().sizeBytes() == 0
+                        && file.stamp().sizeBytes() > 0;
+                return isFirst || PageFile.sizeIn(PageFile.header(main)) > 0;
             }
         }
     }
 
     private static boolean hasFormat(CompanionFile companion, ByteBuffer header) {
         return switch (companion) {
-            case JOURNAL -> RollbackJournal.hasMagic(header);
+            case JOURNAL -> RollbackJournal.hasMagic(header) || RollbackJournal.isBegun(header);
             case WAL -> WriteAheadLog.hasMagic(header);
             case WAL_INDEX -> header.order(ByteOrder.nativeOrder()).getInt(0) == WriteAheadLog.VERSION;
         };
@@ -135,14 +191,22 @@ public record DatabaseFiles(FolderRoot root, RelativePath path) {
     }
 
     /// Applies the companions to the database or to a copy of it. SQLite ignores the companions of an empty file.
-    void recover(FileHandle target) throws IOException {
+    void recover(FileHandle target, Space space) throws IOException {
         try (FileHandle journal = open(beside(CompanionFile.JOURNAL));
                 FileHandle log = open(beside(CompanionFile.WAL))) {
             if (journal != null && target.stamp().sizeBytes() > 0) {
-                RollbackJournal.replay(journal, target);
+                RollbackJournal.replay(journal, target, space);
             }
             if (log != null && target.stamp().sizeBytes() > 0) {
-                WriteAheadLog.replay(log, target);
+                WriteAheadLog.replay(log, target, space);
+            }
+        }
+    }
+
+    /// Makes the transactions in the log durable, which SQLite may not have done yet.
+    void syncLog() throws IOException {
+        try (FileHandle log = open(beside(CompanionFile.WAL))) {
+            if (log != null) {
                 log.datasync();
             }
         }

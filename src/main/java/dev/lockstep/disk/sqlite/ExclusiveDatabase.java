@@ -3,9 +3,12 @@ package dev.lockstep.disk.sqlite;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FileHandle;
+import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.linux.Errno;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -55,18 +58,19 @@ public final class ExclusiveDatabase implements AutoCloseable {
     /// Makes the main file an image, durably, and returns its stat data. Only the pages that differ are written.
     ///
     /// @param image must satisfy [DatabaseFiles#isImage]; null keeps the present image
-    public DatabaseFiles.Stamps update(@Nullable FileHandle image, long mtimeNanos) throws IOException {
-        fold();
+    /// @throws IOException also if the space is refused; the database then keeps its image
+    public DatabaseFiles.Stamps update(@Nullable FileHandle image, long mtimeNanos, Space space) throws IOException {
+        fold(space);
         if (image != null) {
-            writeJournal(image);
-            fold();
+            writeJournal(image, space);
+            fold(Space.RESERVED);
         }
         main.setMtime(mtimeNanos);
         return new DatabaseFiles.Stamps(main.stamp(), List.of());
     }
 
     /// Applies the companions to the main file, and removes them.
-    private void fold() throws IOException {
+    private void fold(Space space) throws IOException {
         List<RelativePath> companions = new ArrayList<>();
         for (CompanionFile one : CompanionFile.ALL) {
             // Like SQLite, remove a companion whose header a power loss has destroyed.
@@ -78,7 +82,9 @@ public final class ExclusiveDatabase implements AutoCloseable {
             return;
         }
         files.root().fsyncDirectory(files.path().parent());
-        files.recover(main);
+        // A power loss must not shorten the log once its pages are in the main file.
+        files.syncLog();
+        files.recover(main, space);
         main.fsync();
         for (RelativePath one : companions) {
             files.root().unlinkIfThere(one);
@@ -86,20 +92,44 @@ public final class ExclusiveDatabase implements AutoCloseable {
         files.root().fsyncDirectory(files.path().parent());
     }
 
-    private void writeJournal(FileHandle image) throws IOException {
+    /// SQLite cannot open a database whose journal it has no space to replay. The space for the added pages is
+    /// therefore allocated before the journal takes effect.
+    private void writeJournal(FileHandle image, Space space) throws IOException {
         Stamp stamp = main.stampWithLists();
+        long addedBytes = Math.max(0, image.stamp().sizeBytes() - stamp.sizeBytes());
+        BitSet differing = RollbackJournal.differingPages(main, image);
+        space.reserve(RollbackJournal.sizeBytes(image, differing) + addedBytes);
         int mode = stamp.mode() & Attributes.MODE_MASK;
-        try (FileHandle journal = files.root().createExclusive(files.beside(CompanionFile.JOURNAL), mode & 0700)) {
-            // The application must be able to replay the journal.
-            boolean _ = journal.chown(stamp.owner(), stamp.group());
-            boolean _ = journal.setLists(mode, Objects.requireNonNullElse(stamp.lists(), ""));
-            journal.setMode(mode);
-            RollbackJournal.write(journal, main, image);
+        RelativePath path = files.beside(CompanionFile.JOURNAL);
+        try (FileHandle journal = files.root().createExclusive(path, mode & 0700)) {
+            try {
+                // The application must be able to replay the journal.
+                boolean _ = journal.chown(stamp.owner(), stamp.group());
+                boolean _ = journal.setLists(mode, Objects.requireNonNullElse(stamp.lists(), ""));
+                journal.setMode(mode);
+                allocate(stamp.sizeBytes() + addedBytes);
+                RollbackJournal.write(journal, image, differing);
+            } catch (IOException failure) {
+                files.root().unlink(path);
+                // Truncating a file frees the blocks that were allocated behind its end.
+                main.truncate(stamp.sizeBytes());
+                throw failure;
+            }
         }
         if (stamp.sizeBytes() == 0) {
             // The journal takes effect only beside a file that is not empty.
             files.root().fsyncDirectory(files.path().parent());
             main.truncate(PageFile.BYTES_MIN);
+        }
+    }
+
+    private void allocate(long sizeBytes) throws FolderException {
+        try {
+            if (sizeBytes > main.stamp().sizeBytes()) {
+                main.allocate(sizeBytes);
+            }
+        } catch (FolderException refused) {
+            refused.rethrowUnless(Errno.UNSUPPORTED);
         }
     }
 

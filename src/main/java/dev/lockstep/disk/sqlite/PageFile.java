@@ -14,6 +14,8 @@ final class PageFile {
     static final long PENDING_BYTE = 1L << 30;
     /// The pending byte, the reserved byte and the shared range.
     static final int LOCK_BYTES = 512;
+    /// A writer in a rollback mode locks this byte during its transaction.
+    static final long RESERVED_BYTE = PENDING_BYTE + 1;
     /// The range that readers lock. It follows the pending byte and the reserved byte.
     static final long SHARED_FIRST_BYTE = PENDING_BYTE + 2;
 
@@ -22,8 +24,16 @@ final class PageFile {
     private static final ByteBuffer MAGIC = Bytes.utf8("SQLite format 3\0").buffer();
     /// The offset of the page size in the database header. The 16-bit value 1 stands for [#BYTES_MAX].
     private static final int PAGE_SIZE_AT = 16;
-    /// Covers the fields that are read from the header of a database, a journal or a write-ahead log.
-    private static final int HEADER_BYTES = 32;
+    /// The offset of the format version for readers, which is [#WAL_VERSION] in WAL mode.
+    private static final int READ_VERSION_AT = 19;
+
+    private static final int WAL_VERSION = 2;
+    private static final int CHANGE_COUNTER_AT = 24;
+    private static final int PAGE_COUNT_AT = 28;
+    /// The offset of the change counter for which the page count is valid.
+    private static final int VALID_FOR_AT = 92;
+    /// The size of a database's header. The headers of a journal and of a write-ahead log are shorter.
+    private static final int HEADER_BYTES = 100;
 
     private PageFile() {}
 
@@ -37,7 +47,19 @@ final class PageFile {
         return header.slice(0, MAGIC.capacity()).equals(MAGIC) && isSize(size) ? size : 0;
     }
 
-    /// Returns the first 32 bytes of a file, padded with zeros.
+    static boolean isInWalMode(ByteBuffer header) {
+        return sizeIn(header) > 0 && header.get(READ_VERSION_AT) == WAL_VERSION;
+    }
+
+    /// Returns whether a file with this header is a database, and has all the pages that the header counts.
+    static boolean isComplete(ByteBuffer header, long sizeBytes) {
+        int pageBytes = sizeIn(header);
+        boolean isCounted = header.getInt(CHANGE_COUNTER_AT) == header.getInt(VALID_FOR_AT);
+        long pages = isCounted ? Integer.toUnsignedLong(header.getInt(PAGE_COUNT_AT)) : 0;
+        return pageBytes > 0 && sizeBytes % pageBytes == 0 && sizeBytes >= pages * pageBytes;
+    }
+
+    /// Returns the first 100 bytes of a file, padded with zeros.
     static ByteBuffer header(@Nullable FileHandle file) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
         boolean _ = file != null && read(file, header, 0);
@@ -56,10 +78,14 @@ final class PageFile {
 
     /// Gives the database the size that a companion states. Every added page must come from that companion,
     /// except for the lock-byte page, so a larger size can only be damage.
-    static void resize(FileHandle database, long sizeBytes, FileHandle companion) throws IOException {
-        if (sizeBytes > database.stamp().sizeBytes() + companion.stamp().sizeBytes() + BYTES_MAX) {
+    static void resize(FileHandle database, long sizeBytes, FileHandle companion, Space space) throws IOException {
+        long addedBytes = sizeBytes - database.stamp().sizeBytes();
+        if (addedBytes > companion.stamp().sizeBytes() + BYTES_MAX) {
             throw new IOException(companion.path().name()
                     + " is damaged or belongs to another database; stop the application, and move that file away");
+        }
+        if (addedBytes > 0) {
+            space.reserve(addedBytes);
         }
         database.truncate(sizeBytes);
     }

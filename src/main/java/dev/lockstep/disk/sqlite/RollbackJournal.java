@@ -3,6 +3,7 @@ package dev.lockstep.disk.sqlite;
 import dev.lockstep.disk.folder.FileHandle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 
 /// Replays and writes rollback journals (section 3).
 final class RollbackJournal {
@@ -32,16 +33,24 @@ final class RollbackJournal {
         return header.getLong(MAGIC_AT) == MAGIC;
     }
 
+    /// Returns whether this is the header of a transaction. SQLite adds the magic number only when it begins to change
+    /// the database, and clears the whole header at the end.
+    static boolean isBegun(ByteBuffer header) {
+        int sectorBytes = header.getInt(SECTOR_SIZE_AT);
+        return (hasMagic(header) || header.getLong(MAGIC_AT) == 0)
+                && PageFile.isSize(header.getInt(PAGE_SIZE_AT))
+                && sectorBytes >= SECTOR_BYTES_MIN
+                && sectorBytes <= PageFile.BYTES_MAX
+                && Integer.bitCount(sectorBytes) == 1;
+    }
+
     /// Writes the journal's pages into the database, up to the first invalid record.
-    static void replay(FileHandle journal, FileHandle database) throws IOException {
+    static void replay(FileHandle journal, FileHandle database, Space space) throws IOException {
         ByteBuffer header = PageFile.header(journal);
         int sectorBytes = header.getInt(SECTOR_SIZE_AT);
         int pageBytes = header.getInt(PAGE_SIZE_AT);
         long sizeBytes = journal.stamp().sizeBytes();
-        boolean isSector = sectorBytes >= SECTOR_BYTES_MIN
-                && sectorBytes <= PageFile.BYTES_MAX
-                && Integer.bitCount(sectorBytes) == 1;
-        if (!hasMagic(header) || !PageFile.isSize(pageBytes) || !isSector || sizeBytes < SECTOR_BYTES) {
+        if (!hasMagic(header) || !isBegun(header) || sizeBytes < SECTOR_BYTES) {
             return;
         }
         ByteBuffer end = ByteBuffer.allocate(Long.BYTES);
@@ -51,14 +60,15 @@ final class RollbackJournal {
                     "a transaction over several databases is unfinished; open the database with SQLite to finish it");
         }
         long pages = Integer.toUnsignedLong(header.getInt(DATABASE_PAGES_AT));
-        PageFile.resize(database, pages * pageBytes, journal);
+        PageFile.resize(database, pages * pageBytes, journal, space);
         ByteBuffer record = ByteBuffer.allocate(pageBytes + RECORD_OVERHEAD_BYTES);
         long at = 0;
-        while (PageFile.read(journal, header, at) && hasMagic(header)) {
+        ByteBuffer segment = ByteBuffer.allocate(SECTOR_BYTES_MIN);
+        while (PageFile.read(journal, segment, at) && hasMagic(segment)) {
             at += sectorBytes;
             // The highest count stands for all records up to the end of the file.
-            for (long left = Integer.toUnsignedLong(header.getInt(RECORD_COUNT_AT)); left > 0; left--) {
-                if (!PageFile.read(journal, record, at) || !replay(record, header.getInt(NONCE_AT), pages, database)) {
+            for (long left = Integer.toUnsignedLong(segment.getInt(RECORD_COUNT_AT)); left > 0; left--) {
+                if (!PageFile.read(journal, record, at) || !replay(record, segment.getInt(NONCE_AT), pages, database)) {
                     return;
                 }
                 at += record.capacity();
@@ -82,21 +92,37 @@ final class RollbackJournal {
         return true;
     }
 
+    /// Returns the numbers of the image's pages that the database lacks, counted from 0.
+    static BitSet differingPages(FileHandle database, FileHandle image) throws IOException {
+        int pageBytes = PageFile.sizeIn(PageFile.header(image));
+        ByteBuffer page = ByteBuffer.allocate(pageBytes);
+        ByteBuffer old = ByteBuffer.allocate(pageBytes);
+        BitSet differing = new BitSet();
+        for (long at = 0; PageFile.read(image, page, at); at += pageBytes) {
+            if (at != PageFile.PENDING_BYTE && !(PageFile.read(database, old, at) && old.equals(page))) {
+                differing.set((int) (at / pageBytes));
+            }
+        }
+        return differing;
+    }
+
+    static long sizeBytes(FileHandle image, BitSet differing) throws IOException {
+        long recordBytes = (long) PageFile.sizeIn(PageFile.header(image)) + RECORD_OVERHEAD_BYTES;
+        return SECTOR_BYTES + differing.cardinality() * recordBytes;
+    }
+
     /// Writes a durable journal whose rollback turns the database into the image. The header is written last, so
     /// SQLite ignores an incomplete journal.
-    static void write(FileHandle journal, FileHandle database, FileHandle image) throws IOException {
+    static void write(FileHandle journal, FileHandle image, BitSet differing) throws IOException {
         int pageBytes = PageFile.sizeIn(PageFile.header(image));
         ByteBuffer record = ByteBuffer.allocate(pageBytes + RECORD_OVERHEAD_BYTES);
         ByteBuffer page = record.slice(RECORD_PAGE_AT, pageBytes);
-        ByteBuffer old = ByteBuffer.allocate(pageBytes);
+        int pages = (int) (image.stamp().sizeBytes() / pageBytes);
         int records = 0;
-        int pages = 0;
-        for (long at = 0; PageFile.read(image, page, at); at += pageBytes) {
-            pages++;
-            if (at != PageFile.PENDING_BYTE && !(PageFile.read(database, old, at) && old.equals(page))) {
-                record.clear().putInt(RECORD_PAGE_NUMBER_AT, pages).putInt(RECORD_PAGE_AT + pageBytes, checksum(page));
-                journal.write(record, SECTOR_BYTES + (long) records++ * record.capacity());
-            }
+        for (int number = differing.nextSetBit(0); number >= 0; number = differing.nextSetBit(number + 1)) {
+            boolean _ = PageFile.read(image, page, (long) number * pageBytes);
+            record.clear().putInt(RECORD_PAGE_NUMBER_AT, number + 1).putInt(RECORD_PAGE_AT + pageBytes, checksum(page));
+            journal.write(record, SECTOR_BYTES + (long) records++ * record.capacity());
         }
         journal.fsync();
         ByteBuffer header = ByteBuffer.allocate(SECTOR_BYTES)

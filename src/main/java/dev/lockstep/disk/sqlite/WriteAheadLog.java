@@ -10,6 +10,12 @@ final class WriteAheadLog {
     /// The version of the formats of the log and of its index.
     static final int VERSION = 3_007_000;
 
+    /// The bytes of the log's index that the writer and the first reader lock. While the first reader has its lock, no
+    /// checkpoint writes to the main file.
+    static final int WRITER_BYTE = 120;
+
+    static final int FIRST_READER_BYTE = 123;
+
     private static final int MAGIC = 0x377f0682;
     private static final int HEADER_BYTES = 32;
     private static final int FRAME_HEADER_BYTES = 24;
@@ -41,8 +47,17 @@ final class WriteAheadLog {
                 && checksum(0, header.slice(0, CHECKSUM_AT), header) == header.getLong(CHECKSUM_AT);
     }
 
+    /// Returns the log's own header from its first bytes. It changes when the log is restarted.
+    static ByteBuffer start(ByteBuffer first) {
+        return first.slice(0, HEADER_BYTES);
+    }
+
+    static boolean hasFrames(FileHandle log) throws IOException {
+        return log.stamp().sizeBytes() > HEADER_BYTES && isValid(PageFile.header(log));
+    }
+
     /// Writes the committed transactions into the database, as a checkpoint does.
-    static void replay(FileHandle log, FileHandle database) throws IOException {
+    static void replay(FileHandle log, FileHandle database, Space space) throws IOException {
         ByteBuffer header = PageFile.header(log);
         if (!isValid(header)) {
             return;
@@ -57,7 +72,7 @@ final class WriteAheadLog {
             return;
         }
         long pages = Integer.toUnsignedLong(frame.getInt(FRAME_DATABASE_PAGES_AT));
-        PageFile.resize(database, pages * pageBytes, log);
+        PageFile.resize(database, pages * pageBytes, log, space);
         for (long at = HEADER_BYTES; at <= last && PageFile.read(log, frame, at); at += frame.capacity()) {
             long page = Integer.toUnsignedLong(frame.getInt(FRAME_PAGE_NUMBER_AT));
             if (page > 0 && page <= pages) {

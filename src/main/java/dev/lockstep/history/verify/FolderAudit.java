@@ -169,7 +169,7 @@ public final class FolderAudit {
             if (now == null) {
                 add(differences, path, "is missing on disk");
             } else if (!have.content().isDirectory()
-                    && !index.databases().contains(have.inode())
+                    && have.kind().isContentInFile()
                     && !now.isUnchangedSince(have.stamp())) {
                 add(differences, path, "was changed on disk");
             }

@@ -10,7 +10,7 @@ import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.Stamp;
-import dev.lockstep.disk.index.DatabaseNotes;
+import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
@@ -195,9 +195,8 @@ public final class Scrub implements AutoCloseable {
         if (record == null || path == null || !(record.content() instanceof Content.File file)) {
             return;
         }
-        DatabaseNotes databases = index.databases();
-        if (databases.contains(inode)
-                && databases.of(inode).proof() != new DatabaseFiles.Stamps(record.stamp(), List.of()).proofOf(file)) {
+        if (record.kind() instanceof FileKind.Database database
+                && database.proof() != new DatabaseFiles.Stamps(record.stamp(), List.of()).proofOf(file)) {
             // The main file of this database is not its image.
             return;
         }

@@ -13,6 +13,7 @@ import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.IndexStore;
@@ -119,7 +120,8 @@ final class LegacyIndex {
                 Optional.empty(),
                 stamp,
                 held.isSettled(),
-                Writer.NONE);
+                Writer.NONE,
+                FileKind.PLAIN);
     }
 
     private @Nullable Directory directory(EntryId id) {

@@ -194,6 +194,15 @@ final class ClusterFindings {
     }
 
     private void files() {
+        reports()
+                .map(report -> report.getConditionsMap().get(FindingCode.DATABASE_CONFLICT.text()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .ifPresent(copies -> add(
+                                FindingCode.DATABASE_CONFLICT,
+                                "A database lacks transactions that are in its conflict copy.",
+                                copies + ".")
+                        .advise("Copy the rows that you need, and then settle the conflict (see docs/databases.md)."));
         if (facts.conflicts() > 0) {
             String title = Words.count(facts.conflicts(), "file was", "files were")
                     + " changed on two nodes at the same time.";

@@ -5,6 +5,7 @@ import dev.lockstep.base.text.Words;
 import dev.lockstep.base.wire.Wire;
 import dev.lockstep.interfaces.node.status.FindingCode;
 import dev.lockstep.interfaces.node.status.NodeStatus;
+import dev.lockstep.interfaces.node.status.Severity;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -162,10 +163,18 @@ final class MemberFindings {
         if (member.isRefused() && report.getRefused() > report.getNoHolders()) {
             String entries = MemberCondition.entries(report.getRefused()) + " cannot be written";
             String text = "The other nodes have these entries. Reason: " + report.getRefusal() + ".";
-            add(FindingCode.UNWRITABLE, entries + " on " + node + ".", text)
-                    .label(entries, report.getRefusal())
-                    .advise("Fix the cause on " + node + "." + RESUMES)
-                    .advise("To list the entries, run:", there("sudo lockstep status"));
+            FindingDraft draft = add(FindingCode.UNWRITABLE, entries + " on " + node + ".", text)
+                    .label(entries, report.getRefusal());
+            String open = report.getConditionsOrDefault(FindingCode.UNWRITABLE.text(), "");
+            if (open.isEmpty()) {
+                draft.advise("Fix the cause on " + node + "." + RESUMES);
+            } else {
+                // Whatever the program writes is based on old data, and will conflict.
+                draft.severity = Severity.NOW;
+                draft.advise(
+                        "A program on " + node + " is writing to an old version of " + open + ". Stop or restart it.");
+            }
+            draft.advise("To list the entries, run:", there("sudo lockstep status"));
         }
         String problem = report.getWatchProblem();
         if (!problem.isEmpty()) {
@@ -211,6 +220,10 @@ final class MemberFindings {
                 FindingCode.DATABASE_CONTESTED,
                 "A database was written on " + node + " and on another server.",
                 "Run its application on one server only (see docs/databases.md).");
+        addIfReported(
+                FindingCode.DATABASE_NOT_COPIED,
+                "A database on " + node + " cannot be copied, so the other servers have old data.",
+                "See docs/databases.md.");
         addIfReported(
                 FindingCode.DATABASE_UNPROTECTED,
                 "A database on " + node + " is not fully protected.",

@@ -12,6 +12,7 @@ import dev.lockstep.interfaces.node.status.FindingCode;
 import dev.lockstep.interfaces.node.status.NodeStatus;
 import dev.lockstep.interfaces.node.status.OwnPlace;
 import dev.lockstep.interfaces.node.status.UndoneStatus;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -94,30 +95,35 @@ final class OwnReport {
 
     private static void addConditions(Wire.NodeReport.Builder report, NodeStatus status) {
         UndoneStatus undone = status.undone();
-        Map.of(
-                        FindingCode.DATABASE_CONTESTED,
-                        examples(status.databases().contested()),
-                        FindingCode.DATABASE_UNPROTECTED,
-                        examples(lines(status.databases().warnings())),
-                        FindingCode.BITS_DROPPED,
-                        examples(lines(status.droppedBits())),
-                        FindingCode.UNREADABLE,
-                        examples(lines(status.unreadable())),
-                        FindingCode.FOLDER_DAMAGED,
-                        examples(status.selfCheck().differences()),
-                        FindingCode.OWNERS_NOT_SET,
-                        status.ownersUnset(),
-                        FindingCode.NO_LEASES,
-                        Objects.toString(status.noLeases(), ""),
-                        FindingCode.CHANGES_REVERTED,
-                        undone.changes() > 0 ? undone.changesText() : "",
-                        FindingCode.REVERTED_COPIES_LARGE,
-                        undone.isLarge() ? undone.copiesText() : "")
-                .forEach((code, text) -> {
-                    if (!text.isEmpty()) {
-                        report.putConditions(code.text(), text);
-                    }
-                });
+        List<PathProblem> open = status.unplaceable().stream()
+                .filter(problem -> ErrorCode.parse(problem.code()) == ErrorCode.FILE_OPEN)
+                .toList();
+        Map<FindingCode, String> conditions = new EnumMap<>(FindingCode.class);
+        conditions.put(
+                FindingCode.DATABASE_CONTESTED, examples(status.databases().contested()));
+        conditions.put(
+                FindingCode.DATABASE_NOT_COPIED,
+                examples(lines(status.databases().uncopied())));
+        conditions.put(
+                FindingCode.DATABASE_CONFLICT, examples(status.databases().copies()));
+        conditions.put(
+                FindingCode.DATABASE_UNPROTECTED,
+                examples(lines(status.databases().warnings())));
+        conditions.put(
+                FindingCode.UNWRITABLE,
+                examples(open.stream().map(PathProblem::path).toList()));
+        conditions.put(FindingCode.BITS_DROPPED, examples(lines(status.droppedBits())));
+        conditions.put(FindingCode.UNREADABLE, examples(lines(status.unreadable())));
+        conditions.put(FindingCode.FOLDER_DAMAGED, examples(status.selfCheck().differences()));
+        conditions.put(FindingCode.OWNERS_NOT_SET, status.ownersUnset());
+        conditions.put(FindingCode.NO_LEASES, Objects.toString(status.noLeases(), ""));
+        conditions.put(FindingCode.CHANGES_REVERTED, undone.changes() > 0 ? undone.changesText() : "");
+        conditions.put(FindingCode.REVERTED_COPIES_LARGE, undone.isLarge() ? undone.copiesText() : "");
+        conditions.forEach((code, text) -> {
+            if (!text.isEmpty()) {
+                report.putConditions(code.text(), text);
+            }
+        });
     }
 
     private static List<String> lines(List<PathProblem> problems) {

@@ -1,6 +1,7 @@
 package dev.lockstep.replication.materialize;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
@@ -15,31 +16,37 @@ import dev.lockstep.disk.content.read.OpenContent;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.metadata.Stamp;
+import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Writer;
 import dev.lockstep.disk.owners.Xattrs;
+import dev.lockstep.replication.kind.Handling;
+import dev.lockstep.replication.kind.StepResult;
 import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.scan.observed.Observation;
+import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Replicates an append by appending to the local file, instead of replacing the file. A replacement would make a
-/// program such as `tail -F` read all lines again. Only the control loop uses this class.
+/// The [Handling] of growing files. It replicates an append by appending to the local file, instead of replacing
+/// the file. A replacement would make a program such as `tail -F` read all lines again. Only the control loop uses
+/// this class.
 ///
 /// The node that proposes the change marks it as grown. The catalog's `Provenance` stores the revision since
 /// which the file has only grown. If this folder has that revision or a later one, the reconciler marks its
-/// `Step.Replace` as grown, and [Materializer] tries this class first. If appending is not possible, the file is
+/// `Step.Replace` as grown, and this class claims the step. If appending is not possible, the file is
 /// replaced as usual.
 ///
 /// Writing programs are detected with a file lease. The lease is held only briefly, because it can make their
 /// `open` calls fail. This node writes with O_APPEND, so it never overwrites the bytes of another program. If a
 /// program overwrites the bytes that this node has appended, that is detected as a conflict: see
 /// [Writer#isOvertaken].
-final class Appends {
+public final class Appends implements Handling {
     /// The maximum number of bytes to append to an empty file. An empty file may be only a placeholder for a file
     /// that programs must never see half written. The limit is one memory page, because a larger write does not
     /// become visible atomically.
@@ -54,18 +61,38 @@ final class Appends {
 
     record Owner(long device, int user) {}
 
-    Appends(FolderIndex index, Observation observation, ContentStore contents, Xattrs xattrs) {
-        this.index = index;
-        this.observation = observation;
+    public Appends(ObservedFolder folder, ContentStore contents) {
+        this.index = folder.index();
+        this.observation = folder.observation();
         this.contents = contents;
-        this.xattrs = xattrs;
+        this.xattrs = folder.owners().xattrs();
+    }
+
+    @Override
+    public boolean claims(Step.OnItem step, Location at) {
+        return step instanceof Step.Resume || (step instanceof Step.Replace replace && replace.isGrown());
+    }
+
+    @Override
+    public StepResult place(Step.OnItem step, Location at, Io.Function<Step.OnItem, StepResult> plain)
+            throws IOException {
+        if (step instanceof Step.Resume(Item item, Optional<Entry> current)) {
+            return resume(item, current, at);
+        }
+        StepResult appended = step instanceof Step.Replace replace && replace.isGrown()
+                ? run(replace.item(), replace.by(), at)
+                : null;
+        return appended != null ? appended : plain.apply(step);
     }
 
     /// Appends the next part of a revision to the file.
     ///
     /// @return null if the file has to be replaced instead
-    @Nullable
-    StepResult run(Item item, IndexRecord record, Entry by, Location at) throws IOException {
+    private @Nullable StepResult run(Item item, Entry by, Location at) throws IOException {
+        IndexRecord record = index.record(item.inode());
+        if (record == null || !Materializer.isUnchanged(at.root().stat(at.path()), item)) {
+            return new StepResult.Changed(at.path());
+        }
         if (!(item.content() instanceof Content.File from)
                 || !(by.content() instanceof Content.File to)
                 || to.sizeBytes() <= from.sizeBytes()
@@ -162,7 +189,7 @@ final class Appends {
         }
         // A program may have overwritten bytes during the append. The stat data is therefore marked as untrusted
         // (not settled), so that the file is read again when the inotify events of this append arrive.
-        return after.seen(now, false);
+        return after.seen(now, false).of(FileKind.GROWING);
     }
 
     /// Writes the index record after an append. The record notes whether a program has the file open, because
@@ -189,7 +216,7 @@ final class Appends {
     /// If the file contains a prefix of the intended content, the new bytes are not a user's edit, and the next
     /// reconciliation completes the append. If the file contains the whole intended content followed by more
     /// bytes, those bytes are an edit of the intended revision.
-    StepResult resume(Item item, Optional<Entry> current, Location at) throws IOException {
+    private StepResult resume(Item item, Optional<Entry> current, Location at) throws IOException {
         IndexRecord record = index.record(item.inode());
         boolean isOpen = ReadLease.isOpen(at, item.content());
         Stamp now = at.root().stat(at.path());

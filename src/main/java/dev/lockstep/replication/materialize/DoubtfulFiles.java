@@ -11,6 +11,7 @@ import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.Renames;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
@@ -338,7 +339,8 @@ public final class DoubtfulFiles {
                 Optional.empty(),
                 main.stamp(),
                 false,
-                Writer.NONE);
+                Writer.NONE,
+                FileKind.PLAIN);
         index.put(late);
         try {
             Renames.toFree(displaced.file(), to);

@@ -9,6 +9,7 @@ import dev.lockstep.disk.folder.metadata.DirectoryItem;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.replication.kind.StepResult;
 import dev.lockstep.replication.reconcile.Disk;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -21,6 +21,8 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.owners.Grants;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.disk.owners.Precedent;
+import dev.lockstep.replication.kind.FileKinds;
+import dev.lockstep.replication.kind.StepResult;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.scan.observed.Observation;
@@ -29,7 +31,6 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the steps of a reconciliation plan that change the folder. Each step first checks that the file is still
@@ -41,11 +42,11 @@ import org.jspecify.annotations.Nullable;
 /// 2. The new and the old file are exchanged by renameat2(2). On a file system that lacks this call, the name is
 ///    missing for a moment.
 /// 3. The old file is checked under a [ReadLease]. If a program has changed it or has it open for writing, the
-///    exchange is reverted. The step is then retried, with a backoff of up to 2 s, until the file is closed.
+///    exchange is reverted. The step is then retried when the file is closed, and with a backoff of up to 2 s.
 /// 4. The old file is moved to the history. If it is larger than 1 MiB or the lease was refused, [DoubtfulFiles]
 ///    checks it for late writes.
 ///
-/// [NewEntries], [Moves] and [Removals] run the other steps, and [Appends] appends to a file that has only grown.
+/// [NewEntries], [Moves] and [Removals] run the other steps. The [Handling] of a file's kind may run a step itself.
 /// The written files become durable at the next sync point (a periodic flush to disk). Only the control loop uses
 /// this class.
 public final class Materializer {
@@ -61,14 +62,19 @@ public final class Materializer {
     private final Staging staging;
     private final DisplacedFiles takenOut;
 
-    private final Appends appends;
-    private final DatabaseSteps databases;
+    private final FileKinds kinds;
     private final Moves moves;
     private final NewEntries created;
     private final Removals removals;
     private final RemovedTrees removedTrees;
-    /// For each file, how often its replacement was reverted because a program had the file open for writing.
-    private final Map<Inode, Integer> undoneExchanges = new HashMap<>();
+    private final Map<Inode, Reverted> undoneExchanges = new HashMap<>();
+
+    /// How often the replacement of a file was reverted because a program had the file open for writing.
+    ///
+    /// @param prepared the last content that was staged for the file
+    private record Reverted(int times, @Nullable Content prepared) {
+        private static final Reverted NEVER = new Reverted(0, null);
+    }
 
     /// Tells whether a directory contains only files that are not replicated.
     ///
@@ -87,18 +93,18 @@ public final class Materializer {
             Staging staging,
             DoubtfulFiles doubtful,
             IgnoredContents ignored,
-            DatabaseSteps databases) {
-        this.databases = databases;
+            FileKinds kinds) {
+        this.kinds = kinds;
         this.index = folder.index();
         this.observation = folder.observation();
         this.owners = folder.owners();
         this.locations = locations;
         this.staging = staging;
         this.takenOut = doubtful.takenOut();
-        this.appends = new Appends(index, observation, takenOut.contents(), owners.xattrs());
+
         this.removals = new Removals(folder, staging, doubtful, ignored);
         this.removedTrees = new RemovedTrees(folder, locations, staging, removals, takenOut);
-        this.created = new NewEntries(folder, locations, staging, ignored, databases);
+        this.created = new NewEntries(folder, locations, staging, ignored, kinds);
         this.moves = new Moves(index, observation, locations, staging, created::place);
     }
 
@@ -116,33 +122,46 @@ public final class Materializer {
     }
 
     public StepResult run(Step.OnItem step) {
-        StepResult result = locations.act(step.item().diskName(), at -> {
-            StepResult ofDatabase = databases.run(step, at);
-            return ofDatabase != null
-                    ? ofDatabase
-                    : switch (step) {
-                        case Step.Replace(Item item, Entry by, boolean isGrown) -> replace(item, by, isGrown, at);
-                        case Step.Resume(Item item, Optional<Entry> current) -> appends.resume(item, current, at);
-                        case Step.Move(Item item, DiskName to) -> moves.move(item, to, at);
-                        case Step.SetAside(Item item, Inode directory) -> moves.setAside(item, directory, at);
-                        case Step.Exchange exchange -> moves.exchange(exchange, at);
-                        case Step.SetAttributes(Item item, Attributes to) ->
-                            setAttributes(item, to, Precedent.ofEntry(item.stamp(), item.attributes(), to), at);
-                        case Step.Remove(Item item) -> removals.remove(item, at);
-                    };
-        });
+        StepResult result = locations.act(
+                step.item().diskName(),
+                at -> kinds.place(step, at, one -> runPlain(one, step.item().diskName(), at)));
         if (result instanceof StepResult.Changed) {
             moves.missIfGone(step.item().inode());
         }
         return result;
     }
 
+    /// @param at the location of `name`
+    private StepResult runPlain(Step.OnItem step, DiskName name, Location at) throws IOException {
+        DiskName own = step.item().diskName();
+        return own.equals(name) ? runPlain(step, at) : locations.act(own, there -> runPlain(step, there));
+    }
+
+    private StepResult runPlain(Step.OnItem step, Location at) throws IOException {
+        return switch (step) {
+            case Step.Replace(Item item, Entry by, boolean _) -> replace(item, by, at);
+            case Step.Resume _ -> throw new IllegalArgumentException("only a growing file has an append to resume");
+            case Step.Move(Item item, DiskName to) -> {
+                RelativePath target = observation.path(to);
+                if (target != null) {
+                    kinds.live().prepareName(item.content(), target);
+                }
+                yield moves.move(item, to, at);
+            }
+            case Step.SetAside(Item item, Inode directory) -> moves.setAside(item, directory, at);
+            case Step.Exchange exchange -> moves.exchange(exchange, at);
+            case Step.SetAttributes(Item item, Attributes to) ->
+                setAttributes(item, to, Precedent.ofEntry(item.stamp(), item.attributes(), to), at);
+            case Step.Remove(Item item) -> removals.remove(item, at);
+        };
+    }
+
     /// Gives an unchanged entry its replicated owner and permissions again.
     public StepResult correctOwner(Item item, Precedent precedent) {
-        return locations.act(item.diskName(), at -> {
-            StepResult ofDatabase = databases.run(new Step.SetAttributes(item, item.attributes()), at);
-            return ofDatabase != null ? ofDatabase : setAttributes(item, item.attributes(), precedent, at);
-        });
+        Step.OnItem step = new Step.SetAttributes(item, item.attributes());
+        return locations.act(
+                item.diskName(),
+                at -> kinds.place(step, at, _ -> setAttributes(item, item.attributes(), precedent, at)));
     }
 
     static StepResult changed(Location at) {
@@ -169,7 +188,7 @@ public final class Materializer {
                 && (isDirectory || (now.sizeBytes() == before.sizeBytes() && now.mtimeNanos() == before.mtimeNanos()));
     }
 
-    static boolean isUnchanged(@Nullable Stamp now, Item item) {
+    public static boolean isUnchanged(@Nullable Stamp now, Item item) {
         return now != null
                 && (item.content().isDirectory() ? isSame(now, item.stamp()) : now.isUnchangedSince(item.stamp()));
     }
@@ -179,18 +198,15 @@ public final class Materializer {
     /// Replaces a file with another revision. The files are exchanged first and the old file is checked
     /// afterwards, because the check takes a lease, and a lease on a file in the folder can make `open` fail in
     /// other programs.
-    private StepResult replace(Item item, Entry by, boolean isGrown, Location at) throws IOException {
+    private StepResult replace(Item item, Entry by, Location at) throws IOException {
         IndexRecord before = index.record(item.inode());
         Stamp now = at.root().stat(at.path());
         if (before == null || now == null || !isUnchanged(now, item)) {
             return changed(at);
         }
-        StepResult appended = isGrown ? appends.run(item, before, by, at) : null;
-        if (appended != null) {
-            return appended;
-        }
-        if (undoneExchanges.getOrDefault(item.inode(), 0) >= UNDONE_EXCHANGES_MAX
-                && ReadLease.isOpen(at, item.content())) {
+        Reverted reverted = undoneExchanges.getOrDefault(item.inode(), Reverted.NEVER);
+        boolean isOpen = reverted.times() >= UNDONE_EXCHANGES_MAX && ReadLease.isOpen(at, item.content());
+        if (isOpen && by.content().equals(reverted.prepared())) {
             return new StepResult.Busy(at.path());
         }
         Staging.Staged staged = staging.stage(
@@ -201,13 +217,23 @@ public final class Materializer {
         if (staged == null) {
             return created.missing(by, at);
         }
-        Location out = staged.at();
-        IndexRecord record = NewEntries.record(by, item.diskName(), staged.stamp());
+        if (isOpen) {
+            // The revision has been fetched and verified, so that it can be placed as soon as the file is closed.
+            staging.giveBack(by.content(), staged);
+            undoneExchanges.put(item.inode(), new Reverted(reverted.times(), by.content()));
+            return new StepResult.Busy(at.path());
+        }
         if (!isUnchanged(at.root().stat(at.path()), item)) {
             staging.giveBack(by.content(), staged);
             return changed(at);
         }
-        databases.arriving(by, record, staged, at);
+        return exchange(item, before, by, staged, at);
+    }
+
+    private StepResult exchange(Item item, IndexRecord before, Entry by, Staging.Staged staged, Location at)
+            throws IOException {
+        Location out = staged.at();
+        IndexRecord record = kinds.arriving(by, NewEntries.record(by, item.diskName(), staged.stamp()), out, at.path());
         index.put(record);
         try {
             Renames.exchange(at, out, staging.another(out), takenOut::giveBack);
@@ -230,7 +256,7 @@ public final class Materializer {
             }
         }
         if (displaced == null || !found.mayStayOut()) {
-            return found == ReadLease.State.OPEN ? busy(before, at) : changed(at);
+            return found == ReadLease.State.OPEN ? busy(before, by, at) : changed(at);
         }
         undoneExchanges.remove(item.inode());
         index.remove(before.inode());
@@ -249,12 +275,13 @@ public final class Materializer {
         return new StepResult.Done();
     }
 
-    private StepResult busy(IndexRecord record, Location at) throws IOException {
+    private StepResult busy(IndexRecord record, Entry by, Location at) throws IOException {
         created.placed(record, at.root().stat(at.path()));
         if (undoneExchanges.size() >= UNDONE_FILES_MAX) {
             undoneExchanges.clear();
         }
-        undoneExchanges.merge(record.inode(), 1, Integer::sum);
+        int times = undoneExchanges.getOrDefault(record.inode(), Reverted.NEVER).times();
+        undoneExchanges.put(record.inode(), new Reverted(times + 1, by.content()));
         return new StepResult.Busy(at.path());
     }
 

@@ -18,6 +18,7 @@ import dev.lockstep.disk.folder.metadata.AccessList;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
@@ -25,6 +26,8 @@ import dev.lockstep.disk.index.Writer;
 import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.disk.owners.Precedent;
+import dev.lockstep.replication.kind.FileKinds;
+import dev.lockstep.replication.kind.StepResult;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
@@ -51,7 +54,7 @@ public final class NewEntries {
     private final Owners owners;
     private final Locations locations;
     private final Staging staging;
-    private final DatabaseSteps databases;
+    private final FileKinds kinds;
     private final Materializer.IgnoredContents ignored;
     private final List<NewFile> staged = new ArrayList<>();
     private final Map<Inode, Precedent> directories = new HashMap<>();
@@ -63,8 +66,8 @@ public final class NewEntries {
             Locations locations,
             Staging staging,
             Materializer.IgnoredContents ignored,
-            DatabaseSteps databases) {
-        this.databases = databases;
+            FileKinds kinds) {
+        this.kinds = kinds;
         this.index = folder.index();
         this.observation = folder.observation();
         this.owners = folder.owners();
@@ -114,7 +117,7 @@ public final class NewEntries {
         if (entry.content().inlineBytes() == 0 && at.root().stat(at.path()) != null) {
             return changed(at);
         }
-        databases.prepareName(entry.content(), at.path());
+        kinds.live().prepareName(entry.content(), at.path());
         Precedent directory = directories.get(step.to().directory());
         if (directory == null) {
             directory = directory(step.to(), at);
@@ -128,8 +131,7 @@ public final class NewEntries {
                     ? changed(at)
                     : missing(entry, at);
         }
-        IndexRecord record = record(entry, step.to(), file.stamp());
-        databases.arriving(entry, record, file, at);
+        IndexRecord record = kinds.arriving(entry, record(entry, step.to(), file.stamp()), file.at(), at.path());
         staged.addLast(new NewFile(step, file, record, at));
         index.putLater(record);
         return new StepResult.Done();
@@ -248,7 +250,8 @@ public final class NewEntries {
                 Optional.empty(),
                 stamp,
                 !(entry.content() instanceof Content.File),
-                Writer.NONE);
+                Writer.NONE,
+                FileKind.PLAIN);
     }
 
     /// Updates the index record with the new ctime that the rename has caused. If size, mtime, owner or

@@ -14,6 +14,7 @@ import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.linux.Errno;
+import dev.lockstep.replication.kind.StepResult;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.ObservedFolder;

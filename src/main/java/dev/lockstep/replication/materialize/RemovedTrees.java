@@ -12,6 +12,7 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.linux.Errno;
+import dev.lockstep.replication.kind.StepResult;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
@@ -159,7 +160,7 @@ public final class RemovedTrees {
         IndexRecord record = visit.record();
         try {
             if (record.isSpare()
-                    || index.databases().contains(record.inode())
+                    || !record.kind().isContentInFile()
                     || observation.isDiffering(record.inode())
                     || record.inode().device() != Inode.ROOT.device()
                     || !Materializer.isUnchanged(at.root().stat(at.path()), Item.of(record))) {

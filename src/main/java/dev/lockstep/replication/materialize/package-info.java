@@ -2,8 +2,8 @@
 /// symlinks that were created, moved or removed, and their records in the folder index. A file is replaced or
 /// removed only if it is still in the state that the scan observed.
 ///
-/// May use `content`, `content.read`, `folder`, `folder.metadata`, `index`, `linux`, `owners`, `reconcile`,
-/// `scan.compare`, `scan.observed` and `sqlite`.
+/// May use `content`, `content.read`, `folder`, `folder.metadata`, `index`, `kind`, `linux`, `owners`,
+/// `reconcile`, `scan.compare` and `scan.observed`.
 @NullMarked
 package dev.lockstep.replication.materialize;
 

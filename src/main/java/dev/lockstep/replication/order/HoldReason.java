@@ -58,6 +58,11 @@ public enum HoldReason {
     /// plan. The new file may be a marker that announces the end of the deletion. It waits until the remaining
     /// deletions fit into one plan.
     BULK_DELETION(Effect.DELAYS, "waits until a large deletion in or below its directory has finished"),
+    /// The change must not overtake a live file, whose capture has been demanded. It waits until that content is
+    /// proposed, or until the capture fails.
+    CAPTURE(Effect.DELAYS, "waits until an image of a database near it is sent"),
+    /// A rename or deletion waits for the next regular capture of a live file, and is committed together with it.
+    NEXT_CAPTURE(Effect.BLOCKS, "will be sent with the next image of a database near it"),
     /// `DeletionGuard` has halted deletions or all changes, or the path is on a disk that is not mounted. The
     /// change waits until the missing folder, disk or files are back, or until an administrator runs
     /// `lockstep resume`.
@@ -163,6 +168,7 @@ public enum HoldReason {
                     REPLACEMENT,
                     ROTATION,
                     BULK_DELETION,
+                    CAPTURE,
                     BACKLOG,
                     NOT_PLANNED -> true;
             default -> false;

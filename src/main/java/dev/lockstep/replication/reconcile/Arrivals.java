@@ -1,6 +1,5 @@
 package dev.lockstep.replication.reconcile;
 
-import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
@@ -24,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// For the same reason, such a directory does not replace another directory until the missing files have arrived.
 public final class Arrivals {
     private final Trees trees;
-    private final Predicate<EntryId> open;
+    private final Reconciler.Placement placement;
+    private final KindMerge kinds;
     private final Reconciler.Scope scope;
     private final LinkTargets targets;
     /// For each directory, the log index of the oldest revision below it that has not been written to disk yet. A
@@ -40,17 +40,18 @@ public final class Arrivals {
     /// yet. Only moves into the directory or its subdirectories are considered.
     private final Map<EntryId, Long> firstMoved = new HashMap<>();
 
+    /// Like [#firstCommitted], for the versions that a rename of the directory waits for. Null until the first use.
+    private @Nullable Map<EntryId, Long> beforeRename;
+
     private final Set<EntryId> awaitingLater = new HashSet<>();
     private boolean isAnyAwaited;
 
-    /// @param open tells whether a program has the file of an entry open for writing. No symlink or move waits
-    ///     for such a file, because the file may stay open indefinitely.
-    /// @param folder the absolute path of the folder, which is needed to resolve absolute symlinks
-    Arrivals(Trees trees, Reconciler.Scope scope, Predicate<EntryId> open, Bytes folder) {
+    Arrivals(Trees trees, Reconciler.Scope scope, Reconciler.Folder folder) {
         this.trees = trees;
-        this.open = open;
+        this.placement = folder.placement();
+        this.kinds = folder.kinds();
         this.scope = scope;
-        this.targets = new LinkTargets(folder);
+        this.targets = new LinkTargets(folder.path());
     }
 
     /// Returns whether any symlink or move was postponed until other files have been written to the folder.
@@ -110,6 +111,21 @@ public final class Arrivals {
                                 && !isWrittenBelow(entry, outgoing));
     }
 
+    /// Returns whether the directory lacks a version that has to precede its committed rename.
+    boolean isRenameAwaited(Entry directory) {
+        if (beforeRename == null) {
+            Map<EntryId, Long> lowest = new HashMap<>();
+            lacking(id -> !placement.isFailing(id))
+                    .filter(entry -> kinds.precedesRename(trees.catalog(), entry))
+                    .forEach(entry -> enter(lowest, entry, entry.revision().logIndex()));
+            beforeRename = lowest;
+        }
+        boolean isAwaited = beforeRename.getOrDefault(directory.id(), Long.MAX_VALUE)
+                <= directory.changed().logIndex();
+        isAnyAwaited |= isAwaited;
+        return isAwaited;
+    }
+
     private Stream<Entry> lacking(Predicate<EntryId> filter) {
         return scope.lacking().stream()
                 .filter(filter)
@@ -118,8 +134,9 @@ public final class Arrivals {
                 .filter(entry -> isWorthAwaiting(entry, trees.index().main(entry.id())));
     }
 
+    /// Nothing waits for a file that a program has open for writing, because it may stay open indefinitely.
     private boolean isWorthAwaiting(Entry entry, @Nullable IndexRecord record) {
-        return isLacking(entry, record) && (record == null || !open.test(entry.id()));
+        return isLacking(entry, record) && (record == null || !placement.isOpen(entry.id()));
     }
 
     /// Returns whether the nearest ancestor that the folder has is `directory`, or is below it on disk.
@@ -164,7 +181,7 @@ public final class Arrivals {
     private void enter(EntryId id) {
         Entry entry = trees.entry(id);
         IndexRecord record = entry == null ? null : trees.index().main(id);
-        if (entry != null && record != null && isToMove(entry, record) && !open.test(id)) {
+        if (entry != null && record != null && isToMove(entry, record) && !placement.isOpen(id)) {
             enter(firstMoved, entry, entry.changed().logIndex());
         }
         if (entry == null || !isWorthAwaiting(entry, record)) {

@@ -6,6 +6,7 @@ import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.Writer;
@@ -30,7 +31,8 @@ public record Item(
         boolean isSettled,
         boolean isRead,
         boolean isOpen,
-        Set<Content> prefixes) {
+        Set<Content> prefixes,
+        FileKind kind) {
     public Item {
         prefixes = Set.copyOf(prefixes);
     }
@@ -45,15 +47,20 @@ public record Item(
                 record.isSettled(),
                 true,
                 record.writer().isOpen(),
-                Set.of());
+                Set.of(),
+                record.kind());
     }
 
     public Item opened() {
-        return new Item(inode, diskName, content, attributes, stamp, isSettled, isRead, true, prefixes);
+        return new Item(inode, diskName, content, attributes, stamp, isSettled, isRead, true, prefixes, kind);
+    }
+
+    public Item of(FileKind other) {
+        return new Item(inode, diskName, content, attributes, stamp, isSettled, isRead, isOpen, prefixes, other);
     }
 
     public Item with(Attributes other) {
-        return new Item(inode, diskName, content, other, stamp, isSettled, isRead, isOpen, prefixes);
+        return new Item(inode, diskName, content, other, stamp, isSettled, isRead, isOpen, prefixes, kind);
     }
 
     /// Returns whether the index record matches everything that the scan has observed about the file.
@@ -90,7 +97,8 @@ public record Item(
                 Optional.empty(),
                 stamp,
                 isSettled,
-                isOpen ? Writer.MIDWAY : Writer.NONE);
+                isOpen ? Writer.MIDWAY : Writer.NONE,
+                kind);
     }
 
     /// Returns whether this is the same inode as `base`, and programs have only appended to it.

@@ -102,11 +102,11 @@ final class ProposalSteps {
         change(record, put);
     }
 
-    /// Adds the image of a database that has lost a conflict, as an edit of its conflict copy.
+    /// Adds the content of a file that has lost a conflict and has kept its name, as an edit of its conflict copy.
     ///
-    /// @param displaced the winner, if the image takes its place; the conflict copy then gets the winner's
+    /// @param displaced the winner, if the file takes its place; the conflict copy then gets the winner's
     ///     content
-    void editFork(IndexRecord record, Item item, Entry copy, @Nullable Entry displaced) {
+    void editCopy(IndexRecord record, Item item, Entry copy, @Nullable Entry displaced) {
         EntryPath beside = trees.entryPath(new DiskName(item.diskName().directory(), copy.name()));
         Change change = new Change.Put(
                 beside,
@@ -114,7 +114,7 @@ final class ProposalSteps {
                 copy.revision(),
                 displaced == null ? item.content() : displaced.content(),
                 displaced == null ? item.attributes() : displaced.attributes(),
-                Set.of(Change.Mark.DATABASE));
+                item.kind().mark().map(Set::of).orElse(Set.of()));
         if (displaced != null) {
             change = new Change.Conditional(
                     List.of(), List.of(put(Optional.of(displaced.id()), displaced.revision(), item, Set.of()), change));
@@ -511,8 +511,8 @@ final class ProposalSteps {
             marks.add(Change.Mark.UNFINISHED);
         }
         EntryPath path = trees.entryPath(item.diskName());
-        if (trees.isLiveDatabase(item)) {
-            marks.add(Change.Mark.DATABASE);
+        if (item.kind().mark().isPresent()) {
+            marks.add(item.kind().mark().get());
         } else if (trees.isGenerated(item, path)) {
             marks.add(Change.Mark.GENERATED);
         }

@@ -2,7 +2,6 @@ package dev.lockstep.replication.reconcile;
 
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
-import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Revision;
@@ -24,7 +23,6 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +63,7 @@ public final class Reconciler {
     private final ProposalSteps proposals;
     private final Arrivals arrivals;
     private final Placement placement;
-    private final BiPredicate<Item, Entry> mayDisplace;
+    private final KindMerge kinds;
     /// The catalog entries that have been matched with a file on disk, and therefore must not be created a second
     /// time.
     private final Set<EntryId> found = new HashSet<>();
@@ -79,7 +77,7 @@ public final class Reconciler {
     private final Set<Inode> due = new HashSet<>();
 
     private Reconciler(Trees trees, Arrivals arrivals, Folder folder) {
-        this.mayDisplace = folder.mayDisplace();
+        this.kinds = folder.kinds();
         this.trees = trees;
         this.arrivals = arrivals;
         this.placement = folder.placement();
@@ -150,7 +148,6 @@ public final class Reconciler {
     /// The inputs of a reconciliation that describe this node's folder.
     ///
     /// @param undecided the files that have a pending proposal
-    /// @param mayDisplace whether a live database that differs from its entry may take its place now
     /// @param path the absolute path of the folder
     public record Folder(
             FolderIndex index,
@@ -158,7 +155,7 @@ public final class Reconciler {
             ProposedFiles undecided,
             GeneratedFiles generated,
             Placement placement,
-            BiPredicate<Item, Entry> mayDisplace,
+            KindMerge kinds,
             Bytes path) {}
 
     /// What the control loop knows about writing an entry to the folder.
@@ -182,8 +179,7 @@ public final class Reconciler {
     public static Plan plan(Catalog.View catalog, Map<EntryId, Optional<Entry>> known, Folder folder, Scope scope) {
         DirtySet dirty = scope.dirty();
         Trees trees = new Trees(catalog, known, folder.index(), folder.disk(), folder.undecided(), folder.generated());
-        Reconciler reconciler =
-                new Reconciler(trees, new Arrivals(trees, scope, folder.placement()::isOpen, folder.path()), folder);
+        Reconciler reconciler = new Reconciler(trees, new Arrivals(trees, scope, folder), folder);
         reconciler.due.addAll(scope.due());
         scope.due().forEach(reconciler::add);
         dirty.entries().forEach(reconciler::add);
@@ -423,7 +419,7 @@ public final class Reconciler {
                         && !isIntended
                         && (trees.isNameAgreed(item) || isIndependentMove(written, item))
                         && trees.isReachable(item.diskName()));
-        if (written == null || trees.undecided().contains(file) || !isCertain || compareCompanion(written)) {
+        if (written == null || trees.undecided().contains(file) || !isCertain || isLeftToNeighbour(written)) {
             return;
         }
         if (item == null) {
@@ -448,11 +444,7 @@ public final class Reconciler {
             // is compared even if the content has not been read yet, because another file may already use the old
             // name.
             IndexRecord base = comparePath(Trees.resumed(written, item), item, entry);
-            IndexRecord agreed = !item.isRead()
-                    ? base
-                    : trees.isLiveDatabase(item)
-                            ? compareDatabase(base, item, entry)
-                            : compareContent(base, item, entry);
+            IndexRecord agreed = item.isRead() ? compareByKind(base, item, entry) : base;
             // The scan that reads the file still needs an intent to set attributes, to recognize this node's work.
             boolean keepsIntent =
                     !item.isRead() && !isIntended && agreed.diskName().equals(written.diskName());
@@ -468,25 +460,13 @@ public final class Reconciler {
         }
     }
 
-    /// Handles a SQLite companion that an older release has replicated. It becomes a local file once its database
-    /// is live, and is not removed before the database has the image that includes it.
-    ///
-    /// @return false if the file has to be compared like any other
-    private boolean compareCompanion(IndexRecord record) {
-        Item database = record.content() instanceof Content.File ? trees.databaseBeside(record.diskName()) : null;
-        if (database == null) {
-            return false;
+    /// Returns whether the file is not compared, because it is becoming a part of another file.
+    private boolean isLeftToNeighbour(IndexRecord record) {
+        KindMerge.Neighbour neighbour = kinds.neighbourOf(trees.catalog(), record);
+        if (neighbour == KindMerge.Neighbour.OWNER && trees.disk().item(record.inode()) == null) {
+            records.add(new Step.Forget(record.inode()));
         }
-        if (trees.isLiveDatabase(database)) {
-            if (trees.disk().item(record.inode()) == null) {
-                records.add(new Step.Forget(record.inode()));
-            }
-            return true;
-        }
-        Entry entry = trees.entryAt(database.diskName());
-        return entry != null
-                && !entry.content().equals(database.content())
-                && trees.catalog().provenance(entry).isDatabase();
+        return neighbour != KindMerge.Neighbour.UNRELATED;
     }
 
     /// Returns whether the item is an unchanged second file of its entry, but is not recorded as a spare. A power
@@ -668,13 +648,14 @@ public final class Reconciler {
                 });
     }
 
-    /// Returns whether a committed move has to wait before it is applied to the folder. There are three reasons:
+    /// Returns whether a committed move has to wait before it is applied to the folder. There are four reasons:
     ///
     /// - The file's new content has not been written yet. The new name must never show an older or partial
     ///   version of a file that was complete when it was renamed. The move does not wait for the content if the
     ///   file is open for writing here.
     /// - A symlink will get the old name of the file, and that symlink is waiting for the files at its target.
     /// - The same commit replaces a directory, and that replacement is waiting (see [#noteAwaitedExchange]).
+    /// - A directory lacks a version that has to precede its rename (see [KindMerge#precedesRename]).
     private boolean isMoveAwaited(IndexRecord base, Item item, Entry entry) {
         Entry next = trees.entryAt(item.diskName());
         // If the file's directory is being merged into another directory, `next` can be the same entry as
@@ -682,7 +663,8 @@ public final class Reconciler {
         boolean isNameAwaited = next != null && !next.id().equals(entry.id()) && arrivals.isAwaited(next);
         return (!base.content().equals(entry.content()) && !placement.isOpen(entry.id()))
                 || isNameAwaited
-                || awaitedCommits.contains(entry.changed().logIndex());
+                || awaitedCommits.contains(entry.changed().logIndex())
+                || (entry.content().isDirectory() && arrivals.isRenameAwaited(entry));
     }
 
     /// Postpones all moves of a commit that replaces one directory by renaming another directory. The moves wait
@@ -715,29 +697,17 @@ public final class Reconciler {
         }
     }
 
-    /// Like [#compareContent], for a live SQLite database. Such a file changes without getting a new image, and
-    /// stays at its entry after it has lost a conflict.
-    private IndexRecord compareDatabase(IndexRecord base, Item item, Entry entry) {
-        if (item.content().equals(entry.content())) {
-            if (item.stamp().sizeBytes() == 0 || !trees.hasCompanions(entry)) {
-                return compareContent(base, item, entry);
+    /// Merges a file that has been read as its kind demands, and returns the new index record (the merge base).
+    private IndexRecord compareByKind(IndexRecord base, Item item, Entry entry) {
+        switch (kinds.merge(trees.catalog(), base, item, entry)) {
+            case KindMerge.Merge.From(IndexRecord from) -> {
+                return compareContent(from, item, entry);
             }
-            proposals.edit(base, item);
-            return base;
+            case KindMerge.Merge.Again() -> proposals.edit(base, item);
+            case KindMerge.Merge.IntoCopy(Entry copy, boolean displaces) ->
+                proposals.editCopy(base, item, copy, displaces ? entry : null);
         }
-        boolean isEdited = !item.content().equals(base.content());
-        boolean displaces = mayDisplace.test(item, entry);
-        Entry copy = trees.forkCopy(base);
-        if (copy != null && (isEdited || displaces)) {
-            proposals.editFork(base, item, copy, displaces ? entry : null);
-            return base;
-        }
-        return compareContent(
-                isEdited || !item.attributes().equals(base.attributes())
-                        ? base
-                        : base.seen(item.stamp(), item.isSettled()).openBy(item.isOpen() ? Writer.MIDWAY : Writer.NONE),
-                item,
-                entry);
+        return base;
     }
 
     /// Merges the content of a file that exists in the catalog, in the folder index and on disk. Returns the new

@@ -38,7 +38,12 @@ public sealed interface Step {
     ///     [Change.Put], the outcome supplies their entry id and revision. For a [Change.Delete], they are the
     ///     records to remove. This list is saved before the change is sent, so that the index can still be
     ///     updated after a crash.
-    record ProposedChange(Change change, List<IndexRecord> agreed) {}
+    record ProposedChange(Change change, List<IndexRecord> agreed) {
+        /// See [FileKind#isContentInFile]. A change that was not made in the folder has no file, and counts as true.
+        public boolean isContentInFile() {
+            return agreed.isEmpty() || agreed.getFirst().kind().isContentInFile();
+        }
+    }
 
     // --- steps that change the folder ---
 

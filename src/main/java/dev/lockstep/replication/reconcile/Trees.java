@@ -11,7 +11,6 @@ import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
-import dev.lockstep.disk.sqlite.CompanionFile;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -146,39 +145,6 @@ final class Trees {
                 && isNameAgreed(item)
                 && record.content().equals(item.content())
                 && resumed(record, item).attributes().equals(item.attributes());
-    }
-
-    boolean isLiveDatabase(@Nullable Item item) {
-        return item != null && index.databases().contains(item.inode());
-    }
-
-    /// Returns the file that a SQLite companion with this name would belong to, or null if there is none.
-    @Nullable
-    Item databaseBeside(@Nullable DiskName name) {
-        return name == null
-                ? null
-                : CompanionFile.databaseOf(name.name())
-                        .map(main -> disk.at(new DiskName(name.directory(), main)))
-                        .filter(main -> main.stamp().sizeBytes() > 0)
-                        .orElse(null);
-    }
-
-    /// Returns whether an older release has replicated companions of this entry as separate files.
-    boolean hasCompanions(Entry database) {
-        return CompanionFile.namesBeside(database.name()).stream()
-                .map(name -> catalog.child(database.parent(), name))
-                .anyMatch(one -> one != null && one.content() instanceof Content.File);
-    }
-
-    /// Returns the conflict copy that receives the images of a forked database. Returns null if there is none, or
-    /// if somebody has changed it.
-    @Nullable
-    Entry forkCopy(IndexRecord database) {
-        return index.databases()
-                .fork(database)
-                .flatMap(fork -> Optional.ofNullable(entry(fork.copy()))
-                        .filter(copy -> copy.isConflictCopy() && copy.revision().equals(fork.revision())))
-                .orElse(null);
     }
 
     static IndexRecord resumed(IndexRecord record, Item item) {

@@ -4,7 +4,7 @@
 ///
 /// Start reading at [Reconciler].
 ///
-/// May use `catalog`, `catalog.records`, `folder.metadata`, `ignore`, `index` and `sqlite`.
+/// May use `catalog`, `catalog.records`, `folder.metadata`, `ignore` and `index`.
 @NullMarked
 package dev.lockstep.replication.reconcile;
 

@@ -20,9 +20,8 @@ import dev.lockstep.disk.index.Workspace;
 import dev.lockstep.disk.owners.MachineAccounts;
 import dev.lockstep.disk.owners.OwnerRules;
 import dev.lockstep.disk.owners.Owners;
-import dev.lockstep.disk.sqlite.CompanionFile;
-import dev.lockstep.disk.sqlite.DatabaseFiles;
-import dev.lockstep.replication.materialize.DatabaseSteps;
+import dev.lockstep.replication.kind.FileKinds;
+import dev.lockstep.replication.materialize.Appends;
 import dev.lockstep.replication.materialize.DisplacedFiles;
 import dev.lockstep.replication.materialize.DoubtfulFiles;
 import dev.lockstep.replication.materialize.Materializer;
@@ -34,13 +33,12 @@ import dev.lockstep.replication.replica.core.ControlLoop;
 import dev.lockstep.replication.replica.core.FolderStores;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.OutgoingChanges;
-import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StageTimes;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.replica.core.TurnTaker;
+import dev.lockstep.replication.replica.database.SqliteDatabases;
 import dev.lockstep.replication.replica.inbound.BacklogWindow;
 import dev.lockstep.replication.replica.inbound.CommitIntake;
-import dev.lockstep.replication.replica.inbound.DatabaseForks;
 import dev.lockstep.replication.replica.inbound.DeletedTrees;
 import dev.lockstep.replication.replica.inbound.Fetches;
 import dev.lockstep.replication.replica.inbound.LocalEdits;
@@ -74,11 +72,9 @@ import dev.lockstep.replication.scan.EventDrains;
 import dev.lockstep.replication.scan.Hints;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.compare.Background;
-import dev.lockstep.replication.scan.compare.DatabaseRecognition;
 import dev.lockstep.replication.scan.compare.EditedBytes;
 import dev.lockstep.replication.scan.compare.FolderScanner;
 import dev.lockstep.replication.scan.compare.LargeReads;
-import dev.lockstep.replication.scan.compare.LiveDatabases;
 import dev.lockstep.replication.scan.compare.SmallContents;
 import dev.lockstep.replication.scan.compare.StampProof;
 import dev.lockstep.replication.scan.observed.DeletionGuard;
@@ -120,6 +116,7 @@ public final class FolderReplica implements AutoCloseable {
     private final ClusterLink cluster;
     private final StageTimes times;
     private final FolderTrees trees;
+    private final SqliteDatabases databases;
     private final Scans scans;
     private final Upkeep upkeep;
     private final Proposing proposing;
@@ -228,11 +225,20 @@ public final class FolderReplica implements AutoCloseable {
                 new FolderRules(stores.root(), () -> watching.refresh().accept(RelativePath.ROOT)),
                 guard,
                 outgoing);
-        Detection detection = detection(disk);
-        this.scans = detection.scans();
+
         Backlog backlog = new Backlog(stores.catalog(), stores.index(), outgoing, clock);
         this.trees = new FolderTrees(stores.catalog(), new AgreedPaths(stores, disk.rules()), disk, backlog);
         StepRetries retries = new StepRetries(backlog.incoming(), clock);
+        StampProof proof = new StampProof(clockTickNanos(stores.staged()), scheduling.wallClock());
+        this.databases = new SqliteDatabases(
+                trees,
+                stores,
+                cluster,
+                retries,
+                new SqliteDatabases.Timing(proof, clock, scheduling.wallClock()),
+                background);
+        Detection detection = detection(disk, proof, retries);
+        this.scans = detection.scans();
         this.upkeep = upkeep(detection.proof(), thresholds.rescanEvery());
         this.proposing = proposing(detection, retries);
         this.placing = placing(detection.scanner(), retries, thresholds.wholeTreeFilesMin());
@@ -302,18 +308,16 @@ public final class FolderReplica implements AutoCloseable {
                 new UndoneSender(stores, cluster, proposals, background, clock));
     }
 
-    private Detection detection(ObservedFolder disk) {
+    private Detection detection(ObservedFolder disk, StampProof proof, StepRetries retries) {
         LongSupplier clock = scheduling.clock();
         Hints hints = new Hints();
         SmallContents small = new SmallContents(disk.root());
-        StampProof proof = new StampProof(clockTickNanos(stores.staged()), scheduling.wallClock());
-        LiveDatabases databases =
-                new LiveDatabases(new DatabaseRecognition(disk), stores.contents(), proof, background, clock);
-        FolderScanner scanner = new FolderScanner(disk, small, proof, databases);
+        FileKinds kinds = new FileKinds(new Appends(disk, stores.contents()), databases, databases);
+        FolderScanner scanner = new FolderScanner(disk, small, proof, kinds);
         CloseOrder closed = new CloseOrder(disk, clock, new EventDrains(hints, watching.drain(), loop));
         LargeReads largeReads = new LargeReads(scanner, background, clock, this::whileReading);
-        Scans.Events events =
-                new Scans.Events(hints, this::afterEvents, watching.listed(), watching.refresh(), times.read::ended);
+        Scans.Events events = new Scans.Events(
+                hints, this::afterEvents, watching.listed(), watching.refresh(), times.read::ended, retries::closed);
         return new Detection(
                 hints,
                 small,
@@ -334,7 +338,7 @@ public final class FolderReplica implements AutoCloseable {
         WaitingChanges waiting = new WaitingChanges(stores.index(), trees.observation());
         Recovery recovery = new Recovery(
                 leftovers,
-                loss -> new AfterPowerLoss(loss, trees, stores, cluster, waiting),
+                loss -> new AfterPowerLoss(loss, trees, stores, cluster, waiting, scans.kinds()),
                 proof,
                 scans,
                 background,
@@ -398,23 +402,13 @@ public final class FolderReplica implements AutoCloseable {
         ObservedFolder disk = trees.disk();
         Staging staging =
                 new Staging(stores.staged(), stores.contents(), stores.index(), cluster.incarnation(), disk.owners());
-        DatabaseForks forks = new DatabaseForks(trees, cluster, scheduling.wallClock());
-        DatabaseSteps.Decisions decisions = new DatabaseSteps.Decisions(
-                entry -> !entry.isConflictCopy()
-                        && stores.catalog().read(view -> view.provenance(entry)).isDatabase(),
-                forks::isKept,
-                record -> {
-                    retries.forget(RetryKey.of(record.id()));
-                    trees.backlog().changed(record);
-                });
         Materializer materializer = new Materializer(
                 disk,
                 trees.locations(),
                 staging,
                 upkeep.doubtful(),
                 new Materializer.IgnoredContents(scanner::holdsOnlyIgnored, scanner::leaveBehind),
-                new DatabaseSteps(
-                        disk, scanner.databases(), stores.contents(), stores.undone(), background, decisions));
+                scanner.kinds());
         PlacingOrder order = new PlacingOrder(trees, cluster.peers(), retries, scheduling.clock());
         Steps.Shortcuts shortcuts = new Steps.Shortcuts(watching.watchEmpty(), wholeTreeFilesMin);
         NeededContents needed = new NeededContents(
@@ -425,7 +419,7 @@ public final class FolderReplica implements AutoCloseable {
         StepOutcomes outcomes = new StepOutcomes(trees, scans, stores.contents(), times, retries, needed);
         return new Placing(
                 materializer,
-                new Steps(trees, materializer, order, forks, needed, outcomes, shortcuts),
+                new Steps(trees, materializer, order, needed, outcomes, shortcuts),
                 new DeletedTrees(trees, materializer.removedTrees(), scans, upkeep.recovery()::isDone),
                 new PlacementProblems(
                         trees,
@@ -612,13 +606,10 @@ public final class FolderReplica implements AutoCloseable {
     ///     one of the paths has an undecided local change, or because the lease has expired
     public CompletableFuture<Optional<Outcome>> propose(
             List<RelativePath> paths, Change change, Optional<Bytes> content, String person) {
-        return ask(decided -> placing.steps()
-                .forks()
-                .unlessInUse(
-                        change,
-                        loop,
-                        decided,
-                        () -> proposing.proposals().request(paths, change, new Requested(content, person, decided))));
+        return ask(decided -> databases.unlessInUse(
+                change,
+                decided,
+                () -> proposing.proposals().request(paths, change, new Requested(content, person, decided))));
     }
 
     /// Stores the content of a large file on a majority of the voters, so that it can be used in [#propose]. The
@@ -631,7 +622,7 @@ public final class FolderReplica implements AutoCloseable {
 
     /// Sets the source of the setting `database-rate`.
     public void limitDatabases(LongSupplier bytesPerSecond) {
-        scans.databases().budget().limit(bytesPerSecond);
+        databases.limit(bytesPerSecond);
     }
 
     public Repairs repairs() {
@@ -661,7 +652,7 @@ public final class FolderReplica implements AutoCloseable {
 
     private <T> void addBarrier(Subtree subtree, boolean rescan, CompletableFuture<T> passed, Supplier<T> result) {
         scanning.hurry(subtree, rescan);
-        placing.steps().forks().release(subtree);
+
         if (upkeep.recovery().isDone()) {
             var _ = upkeep.doubtful().returnWritten().thenRun(() -> barriers.add(subtree, passed, result));
         } else {
@@ -707,7 +698,7 @@ public final class FolderReplica implements AutoCloseable {
     public CompletableFuture<List<Problem>> placed(long logIndex, Set<EntryId> entries) {
         return ask(placed -> {
             if (entries.isEmpty()) {
-                placing.steps().forks().release(new Subtree(RelativePath.ROOT));
+                databases.releaseForks(Subtree.WHOLE);
             }
             barriers.addPlaced(logIndex, entries, placed);
         });
@@ -780,8 +771,7 @@ public final class FolderReplica implements AutoCloseable {
                 disk.guard().isHaltedForAge(),
                 upkeep.rescans().isFirstDone(),
                 disk.index().entries(),
-                DatabaseReport.of(
-                        trees, scans, unplaceable(), scheduling.clock().getAsLong()));
+                databases.report(scans.openFiles(), unplaceable()));
     }
 
     /// Returns the entries that cannot be written to the folder. If there are none but the last sync to disk has
@@ -834,16 +824,9 @@ public final class FolderReplica implements AutoCloseable {
         return trees.disk().rules().isIgnored(path, isDirectory);
     }
 
-    /// Returns why a path must not be restored: it was one of the separate files of a SQLite database, whose
-    /// companions are no longer placed. `then` returns the contents of a path at that time.
+    /// See [SqliteDatabases#obstacleToRestoring].
     public Optional<String> obstacleToRestoring(RelativePath path, Function<RelativePath, List<Content>> then) {
-        RelativePath main = DatabaseRecognition.databaseOf(path).orElse(path);
-        boolean isSplit = then.apply(main).stream().anyMatch(DatabaseFiles::mayBeDatabase)
-                && CompanionFile.pathsBeside(main).map(then).anyMatch(contents -> !contents.isEmpty())
-                && scans.databases().recognition().isEnabled(main);
-        String why =
-                "this version of the database consists of several files; combine them by hand (see docs/databases.md)";
-        return isSplit ? Optional.of(why) : Optional.empty();
+        return databases.obstacleToRestoring(path, then);
     }
 
     /// Returns whether the last sync to disk failed. In that case a power loss could destroy recent revisions, so

@@ -171,6 +171,7 @@ final class LocalBarriers implements TurnTaker {
             if (barrier.differing != null) {
                 barrier.differing.removeIf(
                         file -> needsNoWait(file) || scans.changing().isPassable(file, barrier.sequence));
+                scans.kinds().live().hurry(barrier.differing);
             }
             return barrier.differing != null && barrier.differing.isEmpty() && barrier.pass.getAsBoolean();
         });

@@ -16,7 +16,6 @@ import dev.lockstep.replication.replica.PathState.Stage;
 import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.inbound.PlacementProblems;
-import dev.lockstep.replication.scan.ChangingFiles;
 import dev.lockstep.replication.scan.LocalChange;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.observed.Subtree;
@@ -25,7 +24,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +67,7 @@ final class PathStates {
                 logIndex,
                 found.openFile(),
                 Optional.ofNullable(record)
-                        .filter(one -> trees.index().databases().contains(one.inode()))
+                        .filter(one -> !one.kind().isContentInFile())
                         .map(one -> Duration.between(
                                 Instant.EPOCH.plusNanos(one.attributes().mtimeNanos()), clock.instant())));
     }
@@ -103,11 +101,10 @@ final class PathStates {
                 .or(() -> local(path, trees.index().at(path)))
                 .or(() -> remote(path))
                 .or(() -> above(path))
-                .or(() -> Optional.ofNullable(scans.databases().unsent().get(path))
-                        .map(nanos -> new Found(
-                                Stage.UNCOMMITTED,
-                                "is a database whose transactions of the last " + TimeUnit.NANOSECONDS.toSeconds(nanos)
-                                        + " s wait for its next image")));
+                .or(() -> scans.kinds().live().unsent().stream()
+                        .filter(one -> one.path().equals(path))
+                        .map(one -> new Found(Stage.UNCOMMITTED, one.reason()))
+                        .findFirst());
     }
 
     /// Finds a directory above the path whose rename is committed, but has not been made in this folder.
@@ -126,7 +123,7 @@ final class PathStates {
                         problems.unplaceable(EXAMINED_MAX).stream().map(Problem::path),
                         scans.unreadable().some(Integer.MAX_VALUE).stream().map(Problem::path),
                         scans.changing().all().stream().map(Problem::path),
-                        scans.databases().unsent().keySet().stream(),
+                        scans.kinds().live().unsent().stream().map(Problem::path),
                         files.unplaced(subtree, Long.MAX_VALUE).values().stream(),
                         files.changed(subtree).stream().flatMap(file -> files.path(file, subtree).stream()),
                         unscanned.stream()
@@ -174,8 +171,9 @@ final class PathStates {
     // --- changes in this folder ---
 
     private Optional<Found> local(RelativePath path, @Nullable IndexRecord record) {
-        if (scans.changing().isListed(path)) {
-            return Optional.of(new Found(Stage.OPEN, ChangingFiles.REASON, Optional.of(path)));
+        Optional<String> unread = scans.changing().reason(path);
+        if (unread.isPresent()) {
+            return Optional.of(new Found(Stage.OPEN, unread.get(), Optional.of(path)));
         }
         Item item = observed(path);
         Inode file = item != null ? item.inode() : record == null ? Inode.ROOT : record.inode();

@@ -137,7 +137,7 @@ final class Planning implements TurnTaker {
                 proposals.files(),
                 trees.disk().rules().generated(),
                 steps,
-                steps.forks()::mayDisplace,
+                gate.kinds(),
                 trees.linkTargets().folder());
         return Reconciler.plan(view, backlog.takeCommitted(), here, backlog.next(selected.held(), selected.due()));
     }

@@ -3,6 +3,7 @@ package dev.lockstep.replication.replica;
 import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.replication.replica.database.DatabaseReport;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

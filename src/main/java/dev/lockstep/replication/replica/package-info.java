@@ -17,9 +17,9 @@
 /// plan to `inbound.Steps` and to `outbound.ProposalGate`.
 ///
 /// May use `catalog`, `catalog.records`, `content`, `content.chunks`, `content.read`, `folder`,
-/// `folder.metadata`, `ignore`, `index`, `materialize`, `order`, `owners`, `propose`, `reconcile`, `replica.core`,
-/// `replica.inbound`, `replica.outbound`, `replica.recovery`, `scan`, `scan.compare`, `scan.observed`, `sqlite`,
-/// `transfer` and `watch`.
+/// `folder.metadata`, `ignore`, `index`, `kind`, `materialize`, `order`, `owners`, `propose`, `reconcile`,
+/// `replica.core`, `replica.database`, `replica.inbound`, `replica.outbound`, `replica.recovery`, `scan`,
+/// `scan.compare`, `scan.observed`, `transfer` and `watch`.
 @NullMarked
 package dev.lockstep.replication.replica;
 

@@ -6,10 +6,12 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.kind.LiveFiles;
+import dev.lockstep.replication.kind.ScanResult;
 import dev.lockstep.replication.reconcile.Item;
-import dev.lockstep.replication.scan.compare.ScanResult;
 import dev.lockstep.replication.scan.compare.SmallContents;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Applies a backoff to files that change faster than they can be read, such as the disk image of a running
@@ -29,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// cases: its backoff has ended, the file has stopped changing, or a new `sync` barrier asks for the file.
 ///
 /// A barrier waits only until one attempt that began after the barrier is lost. The file stays listed until a
-/// newer version is committed, so that the caller of the barrier can report the file.
+/// newer version is committed, so that the caller of the barrier can report the file. [LiveFiles] has its own
+/// backoff, and the files that it cannot capture are listed here too.
 public final class ChangingFiles {
     public static final String REASON = "changes faster than it can be read";
 
@@ -61,6 +65,7 @@ public final class ChangingFiles {
     private static final int LISTED_MAX = 1000;
 
     private final ObservedFolder folder;
+    private final LiveFiles live;
     private final SequencedMap<RelativePath, Attempts> tried = new LinkedHashMap<>();
     private final Map<RelativePath, Attempts> listed = new TreeMap<>();
 
@@ -105,8 +110,9 @@ public final class ChangingFiles {
     /// @param readNanos the time at which the read succeeded; empty until then
     private record Attempt(long sequence, long begunNanos, Optional<Long> readNanos) {}
 
-    ChangingFiles(ObservedFolder folder) {
+    ChangingFiles(ObservedFolder folder, LiveFiles live) {
         this.folder = folder;
+        this.live = live;
     }
 
     // --- before and after a scan of a path ---
@@ -182,7 +188,7 @@ public final class ChangingFiles {
     /// @param sequence supplies a number that is higher than the sequence number of every earlier change hint and
     ///     `sync` barrier
     void compared(RelativePath path, @Nullable Item item, ScanResult result, LongSupplier sequence, long nowNanos) {
-        if (result instanceof ScanResult.Database) {
+        if (result instanceof ScanResult.Live) {
             forget(path);
             return;
         }
@@ -217,20 +223,33 @@ public final class ChangingFiles {
     /// Returns whether the `sync` barrier with this sequence number may stop waiting for the file, because the
     /// file changes too fast to be read.
     public boolean isPassable(Inode inode, long sequence) {
-        return !listed.isEmpty()
-                && !folder.undecided().contains(inode)
+        boolean isListed = !listed.isEmpty()
                 && listed.values().stream()
                         .anyMatch(file -> file.inode.equals(inode) && file.lostSequence > sequence && !isOver(file));
+        return (isListed || live.isUncaptured(inode)) && !folder.undecided().contains(inode);
     }
 
     public boolean isListed(RelativePath path) {
-        return listed.containsKey(path);
+        return reason(path).isPresent();
+    }
+
+    /// Returns why the file cannot be read, or empty if it is not listed.
+    public Optional<String> reason(RelativePath path) {
+        return listed.containsKey(path)
+                ? Optional.of(REASON)
+                : live.uncaptured().stream()
+                        .filter(one -> one.path().equals(path))
+                        .map(Problem::reason)
+                        .findFirst();
     }
 
     /// Returns the files that change faster than they can be read, sorted by path.
     public List<Problem> all() {
         listed.values().removeIf(this::isOver);
-        return listed.keySet().stream().map(path -> new Problem(path, REASON)).toList();
+        return Stream.concat(
+                        listed.keySet().stream().map(path -> new Problem(path, REASON)), live.uncaptured().stream())
+                .sorted(Comparator.comparing(Problem::path))
+                .toList();
     }
 
     // --- the state of a file ---

@@ -3,10 +3,11 @@ package dev.lockstep.replication.scan;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.kind.LiveFiles;
+import dev.lockstep.replication.kind.ScanResult;
 import dev.lockstep.replication.scan.DirtyPaths.Use;
 import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
 import dev.lockstep.replication.scan.compare.LargeReads;
-import dev.lockstep.replication.scan.compare.ScanResult;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +24,13 @@ final class FollowUps {
     private final Listings listings;
     private final ChangingFiles changing;
 
-    FollowUps(ObservedFolder folder, DirtyPaths dirty, MissingFiles missing, Listings listings) {
+    FollowUps(ObservedFolder folder, DirtyPaths dirty, MissingFiles missing, Listings listings, LiveFiles live) {
         this.root = folder.root();
         this.dirty = dirty;
         this.growing = new GrowingFiles(folder);
         this.missing = missing;
         this.listings = listings;
-        this.changing = new ChangingFiles(folder);
+        this.changing = new ChangingFiles(folder, live);
     }
 
     GrowingFiles growing() {
@@ -61,7 +62,7 @@ final class FollowUps {
                             Use.CLOSED);
                 }
             }
-            case ScanResult.Database(boolean isAwaited) -> {
+            case ScanResult.Live(boolean isAwaited) -> {
                 listings.unreadable().clear(path);
                 if (isAwaited) {
                     dirty.later(path, sequence, nowNanos, UNSETTLED_RETRY_NANOS, Use.NONE);
@@ -72,6 +73,8 @@ final class FollowUps {
                 listings.unreadable().clear(path);
             }
             case ScanResult.Gone(Inode inode) -> {
+                listings.unreadable().clear(path);
+
                 if (cause == Cause.SCAN && !dirty.contains(path)) {
                     missing.missed(inode);
                 }

@@ -7,6 +7,8 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.kind.FileKinds;
+import dev.lockstep.replication.kind.ScanResult;
 import dev.lockstep.replication.order.BulkWork;
 import dev.lockstep.replication.order.OrderedDirectories;
 import dev.lockstep.replication.reconcile.Item;
@@ -18,9 +20,7 @@ import dev.lockstep.replication.scan.compare.Background;
 import dev.lockstep.replication.scan.compare.FolderScanner;
 import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
 import dev.lockstep.replication.scan.compare.LargeReads;
-import dev.lockstep.replication.scan.compare.LiveDatabases;
 import dev.lockstep.replication.scan.compare.OpenFiles.Writers;
-import dev.lockstep.replication.scan.compare.ScanResult;
 import dev.lockstep.replication.scan.compare.SmallContents;
 import dev.lockstep.replication.scan.observed.FolderRules;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
@@ -126,12 +126,14 @@ public final class Scans {
     /// @param listed is called, on any thread, for each directory that a rescan lists. It is not called if an
     ///     inotify event caused the listing.
     /// @param read is called after a written file has been scanned, with its path and the time of its first event
+    /// @param closed is called when a program has closed a file that it had open for writing
     public record Events(
             Hints hints,
             Consumer<Runnable> drain,
             Consumer<RelativePath> listed,
             Consumer<RelativePath> refreshWatch,
-            ObjLongConsumer<RelativePath> read) {}
+            ObjLongConsumer<RelativePath> read,
+            Consumer<RelativePath> closed) {}
 
     public Scans(
             ObservedFolder folder,
@@ -157,14 +159,18 @@ public final class Scans {
         this.clock = clock;
         this.listings = new Listings(scanner.lister(), walk, background, events.listed(), renames::visited);
         this.missing = new MissingFiles(folder, events, walk, clock, this::take);
-        this.followUps = new FollowUps(folder, dirty, missing, listings);
+        this.followUps =
+                new FollowUps(folder, dirty, missing, listings, scanner.kinds().live());
     }
 
     // --- hints ---
 
     public void take(Hint hint) {
+        if (hint instanceof Hint.Dirty(RelativePath path, Hint.Cause cause) && cause == Hint.Cause.CLOSED) {
+            events.closed().accept(path);
+        }
         if (hint instanceof Hint.Dirty(RelativePath path, Hint.Cause cause)
-                && databases().take(path, cause)) {
+                && kinds().live().take(path, cause)) {
             return;
         }
         scanner.openFiles().take(hint);
@@ -388,7 +394,7 @@ public final class Scans {
         dirty.assumeClosed(path -> scanner.openFiles().writers(path) == Writers.NONE, clock.getAsLong());
         missing.folderScanBegins();
         if (folder.observation().isComplete()) {
-            databases().forgetMissing();
+            kinds().live().forgetMissing();
         }
         expectFiles();
         walk.add(new Walk.Visit(RelativePath.ROOT, ++lastSequence, Cause.SCAN));
@@ -408,8 +414,8 @@ public final class Scans {
         scanner.openFiles().paths().stream()
                 .filter(path -> subtree.contains(path) && !isPending(path))
                 .forEach(this::now);
-        databases().demand(subtree);
-        databases().takeDue(this::reread);
+        kinds().live().demand(subtree.top());
+        kinds().live().takeDue(this::reread);
         ignored.takeDue(this::subtree);
         awaited.add(subtree, lastSequence, this::oldestSequence);
         dirty.allNow(subtree, clock.getAsLong());
@@ -432,7 +438,7 @@ public final class Scans {
                 .filter(path -> dirty.mayBeOpen(path) && !memory.isAbove(Watermark.FULL))
                 .forEach(path -> isUnfinished(path, Use.OPEN));
         begun.clear();
-        databases().takeDue(this::reread);
+        kinds().live().takeDue(this::reread);
         ignored.takeDue(this::subtree);
         boolean isAny = compareHurried();
         if (capacity.compareTo(Capacity.CROWDED) <= 0) {
@@ -802,8 +808,8 @@ public final class Scans {
             return 0;
         }
         long aheadInNanos = !mayReadAhead(capacity) ? Long.MAX_VALUE : Math.max(0, aheadNanos - nowNanos);
-        long restNanos =
-                Math.min(aheadInNanos, Math.min(renames.restNanos(), databases().restNanos(nowNanos)));
+        long restNanos = Math.min(
+                aheadInNanos, Math.min(renames.restNanos(), kinds().live().restNanos(nowNanos)));
         return isScanning
                 ? Math.min(restNanos, Math.min(dirty.untilDue(nowNanos), replacements.restNanos(nowNanos)))
                 : restNanos;
@@ -877,12 +883,13 @@ public final class Scans {
         return some;
     }
 
-    public LiveDatabases databases() {
-        return scanner.databases();
+    public FileKinds kinds() {
+        return scanner.kinds();
     }
 
-    public List<Problem> unprotectedDatabases() {
-        return databases().unprotected().find(scanner.openFiles().paths());
+    /// Returns the files that programs have written to, and have not closed.
+    public List<RelativePath> openFiles() {
+        return scanner.openFiles().paths();
     }
 
     public WatchScope watchScope() {

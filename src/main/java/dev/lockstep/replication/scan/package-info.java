@@ -6,8 +6,8 @@
 /// number have been handled. To *drain* the watcher means to flush the events that are still in the kernel's
 /// queue.
 ///
-/// May use `folder`, `folder.metadata`, `index`, `order`, `reconcile`, `scan.compare`, `scan.observed` and
-/// `watch`.
+/// May use `folder`, `folder.metadata`, `index`, `kind`, `order`, `reconcile`, `scan.compare`, `scan.observed`
+/// and `watch`.
 @NullMarked
 package dev.lockstep.replication.scan;
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.base.failure.CodedException;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.periodic.Futures;
@@ -74,11 +75,18 @@ final class ContentCalls {
             case Transfer.HAS -> answerEach(Messages.decode(Wire.Has.parser(), request), store::has);
             case Transfer.CLAIMS -> answerEach(Messages.decode(Wire.Has.parser(), request), isClaimed::test);
             case Transfer.DATA -> serveData(new Digest(request));
+            case Transfer.OPEN -> serveOpen(Messages.decode(Wire.OpenQuestion.parser(), request));
             case Transfer.STREAMS -> TAKES_BATCHES;
             case SendPermits.TURN -> permits.grant(new Digest(request));
             case Transfer.TOGETHER -> limited(serveTogether(Messages.decode(Wire.Has.parser(), request)), isFar);
             default -> throw CodedException.unknownCall(method);
         };
+    }
+
+    /// The reply is empty if the answer is no.
+    private Bytes serveOpen(Wire.OpenQuestion question) throws IOException {
+        boolean isOpen = store.inFolder().isOpenDatabase(new EntryId(question.getEntry()), question.getCountsReaders());
+        return isOpen ? Bytes.wrap(new byte[1]) : Bytes.EMPTY;
     }
 
     private Bytes limited(Bytes answer, boolean isFar) throws IOException {

@@ -3,6 +3,7 @@ package dev.lockstep.replication.transfer;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import java.util.ArrayList;
@@ -64,6 +65,12 @@ public interface PeerContents {
     /// Returns the throughput of the network link that limits how fast this node can download files.
     default LinkSpeed fetchingSpeed() {
         return LinkSpeed.NEAR;
+    }
+
+    /// Asks the other members whether a program has the file of an entry open as a SQLite database, see
+    /// `FolderContents.isOpenDatabase`. Members that do not answer are left out.
+    default CompletableFuture<List<NodeId>> whereOpen(EntryId entry, boolean countsReaders) {
+        return CompletableFuture.completedFuture(List.of());
     }
 
     /// Asks whether a member responds. The future fails if it does not.

@@ -4,6 +4,7 @@ import dev.lockstep.base.failure.Causes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.periodic.Futures;
@@ -44,6 +45,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
     static final String DATA = PREFIX + "data";
     static final String TOGETHER = PREFIX + "together";
     static final String CUT = PREFIX + "cut";
+    static final String OPEN = PREFIX + "open";
     static final String STREAMS = PREFIX + "streams";
 
     /// The minimum size of a file for a delta transfer, which reuses the unchanged chunks of the previous
@@ -57,6 +59,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
     /// The maximum number of file contents that one request can ask a peer about.
     static final int HAS_MAX = 256;
 
+    private final NodeId self;
     private final Supplier<List<NodeId>> voters;
     private final PeerLink link;
     private final ContentStore store;
@@ -118,6 +121,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
         PeerStreamLink opener = streamLink.orElse(_ -> {
             throw new IOException("streams are not enabled on this node");
         });
+        this.self = self;
         this.stop = threads.stop();
         this.voters = reach.voters();
         this.link = reach.link();
@@ -156,6 +160,25 @@ public final class Transfer implements PeerContents, AutoCloseable {
     @Override
     public CompletableFuture<?> probe(NodeId peer) {
         return link.call(peer, HAS, Bytes.EMPTY, STAGE_TIMEOUT);
+    }
+
+    @Override
+    public CompletableFuture<List<NodeId>> whereOpen(EntryId entry, boolean countsReaders) {
+        Bytes request = Messages.encode(Wire.OpenQuestion.newBuilder()
+                .setEntry(entry.value())
+                .setCountsReaders(countsReaders)
+                .build());
+        List<CompletableFuture<List<NodeId>>> answers = List.of(voters.get(), readers.get()).stream()
+                .flatMap(List::stream)
+                .filter(peer -> !peer.equals(self))
+                .map(peer -> link.call(peer, OPEN, request, STAGE_TIMEOUT)
+                        .handle((answer, silent) ->
+                                silent == null && answer.size() > 0 ? List.of(peer) : List.<NodeId>of()))
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> answers.stream()
+                        .flatMap(one -> one.resultNow().stream())
+                        .toList());
     }
 
     @Override

@@ -8,6 +8,9 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.NodeId;
+import dev.lockstep.base.model.OperationId;
+import dev.lockstep.base.model.Receipt;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
@@ -34,6 +37,52 @@ final class FolderIndexTest {
     private final Random random = new Random(7);
 
     /// Compares two indexes with the same records: one answers from its cache, and the other reads from disk.
+    @Test
+    void kindIsStoredInRecordsAndInProposals() {
+        FileKind.Database forked = new FileKind.Database(
+                7,
+                Optional.of(new FileKind.Update(8, new Revision(9, 1))),
+                Optional.of(new FileKind.Fork(new EntryId(2), new Revision(3, 4), 5)));
+        for (FileKind kind : List.of(FileKind.PLAIN, FileKind.GROWING, FileKind.Database.NEW, forked)) {
+            MemoryIndexStore stored = new MemoryIndexStore();
+            IndexRecord record = record().of(kind);
+            OperationId operation = new OperationId(new NodeId("node1"), 1, 1);
+            ProposalRecord proposal = new ProposalRecord(
+                    new Receipt(operation, 1),
+                    List.of(new ProposalRecord.RecordedChange(ProposalRecord.Effect.PUT, List.of(record, record))));
+            FolderIndex written = new FolderIndex(stored);
+            written.put(record);
+            written.propose(proposal);
+
+            assertThat(new FolderIndex(stored).record(record.inode())).isEqualTo(record);
+            assertThat(new FolderIndex(stored).proposals(operation.node())).containsExactly(proposal);
+        }
+    }
+
+    @Test
+    void noteOfAnEarlierReleaseBecomesTheKindOfItsRecord() {
+        MemoryIndexStore stored = new MemoryIndexStore();
+        IndexRecord record = record();
+        new FolderIndex(stored).put(record);
+        ByteBuffer key = ByteBuffer.allocate(1 + Inode.BYTES).put((byte) 'd');
+        RecordBytes.put(key, record.inode());
+        ByteBuffer note = ByteBuffer.allocate(56)
+                .putLong(7)
+                .putLong(0)
+                .putLong(0)
+                .putInt(0)
+                .putLong(2)
+                .putLong(3)
+                .putInt(4)
+                .putLong(5);
+        stored.write(List.of(new IndexStore.Write(key.array(), note.array())));
+
+        assertThat(new FolderIndex(stored).record(record.inode()))
+                .isEqualTo(record.of(new FileKind.Database(
+                        7, Optional.empty(), Optional.of(new FileKind.Fork(new EntryId(2), new Revision(3, 4), 5)))));
+        assertThat(stored.get(key.array())).isNull();
+    }
+
     @Test
     void cachedRecordsMatchTheRecordsOnDisk(@TempDir Path directory) throws IOException {
         try (RocksIndexStore store = RocksIndexStore.open(directory)) {
@@ -133,7 +182,8 @@ final class FolderIndexTest {
                 Optional.empty(),
                 new Stamp(isDirectory ? Kind.DIRECTORY : Kind.FILE, 0, file, 0, bytes.size(), 0, 0, 0644, 1, 0, 0),
                 random.nextBoolean(),
-                Writer.NONE);
+                Writer.NONE,
+                FileKind.PLAIN);
     }
 
     /// Returns the inode of the test file with the given number. The two files with the highest numbers are hard

@@ -1,22 +1,28 @@
 package dev.lockstep.disk.sqlite;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.content.space.InsufficientSpace;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.NativeFolderRoot;
 import dev.lockstep.effort.Effort;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,7 +64,7 @@ final class DatabaseFormatsTest {
         leaveInTransaction(seed);
         byte[] unrecovered = bytes("app.db");
 
-        capture();
+        assertThat(capture()).isInstanceOf(Capture.Copied.class);
 
         assertThat(sqlite("app.db", "pragma integrity_check;")).isEqualTo("ok");
         assertThat(Arrays.mismatch(bytes("image"), bytes("app.db"))).isEqualTo(-1);
@@ -74,7 +80,7 @@ final class DatabaseFormatsTest {
         try (FileHandle journal = root.createExclusive(RelativePath.of("old.db-journal"), 0600);
                 FileHandle old = root.openRead(RelativePath.of("old.db"));
                 FileHandle image = root.openRead(IMAGE)) {
-            RollbackJournal.write(journal, old, image);
+            RollbackJournal.write(journal, image, RollbackJournal.differingPages(old, image));
         }
 
         assertThat(sqlite("old.db", "pragma integrity_check;")).isEqualTo("ok");
@@ -92,7 +98,7 @@ final class DatabaseFormatsTest {
 
         try (ExclusiveDatabase database = Objects.requireNonNull(ExclusiveDatabase.tryOpen(files, before));
                 FileHandle image = root.openRead(IMAGE)) {
-            assertThat(database.update(image, 0).main().isSameInode(before.main()))
+            assertThat(database.update(image, 0, Space.RESERVED).main().isSameInode(before.main()))
                     .isTrue();
         }
 
@@ -127,6 +133,82 @@ final class DatabaseFormatsTest {
         }
     }
 
+    @Test
+    void updateThatDoesNotFitLeavesTheDatabaseAsItWas() throws Exception {
+        sqlite("app.db", "create table t(x);");
+        sqlite("image", "create table t(x); insert into t values (randomblob(100000));");
+        byte[] before = bytes("app.db");
+        List<Long> asked = new ArrayList<>();
+        Space full = bytes -> {
+            asked.add(bytes);
+            throw InsufficientSpace.forBytes(bytes);
+        };
+
+        try (ExclusiveDatabase database = Objects.requireNonNull(ExclusiveDatabase.tryOpen(files, files.stamps()));
+                FileHandle image = root.openRead(IMAGE)) {
+            assertThatThrownBy(() -> database.update(image, 0, full)).isInstanceOf(InsufficientSpace.class);
+        }
+
+        assertThat(asked.getFirst())
+                .as("the journal and the growth")
+                .isGreaterThan(2L * (bytes("image").length - before.length));
+        assertThat(bytes("app.db")).isEqualTo(before);
+        assertThat(files.companions()).isEmpty();
+    }
+
+    @Test
+    void captureReservesThePagesThatOnlyTheLogHas() throws Exception {
+        sqlite(
+                "app.db",
+                "pragma journal_mode = wal; create table t(x); insert into t values (randomblob(100000));\n.system kill -9 $PPID\n");
+        AtomicLong reserved = new AtomicLong();
+
+        try (FileHandle image = root.createExclusive(IMAGE, 0600)) {
+            assertThat(new Capture(files, _ -> true, () -> 0).into(image, reserved::addAndGet))
+                    .isInstanceOf(Capture.Copied.class);
+        }
+
+        assertThat(reserved).hasValue(bytes("image").length).hasValueGreaterThan(10L * bytes("app.db").length);
+    }
+
+    /// A commit before each unlocked pass forces the capture to take the lock, which a program with exclusive locking
+    /// never grants.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void busyDatabaseIsCopiedOnceAndThenCorrected(boolean isExclusive) throws Exception {
+        Process program = new ProcessBuilder("sqlite3", "app.db")
+                .directory(directory.toFile())
+                .start();
+        try (FileHandle image = root.createExclusive(IMAGE, 0600)) {
+            Io.Action commit = () -> {
+                program.outputWriter()
+                        .append("update t set x = x + 1 where rowid = 1;\n.print\n")
+                        .flush();
+                assertThat(program.inputReader().readLine()).isEmpty();
+            };
+            program.outputWriter()
+                    .append((isExclusive ? ".once /dev/null\npragma locking_mode = exclusive;\n" : "")
+                            + "create table t(x); insert into t values (0), (randomblob(1000000));\n");
+            commit.run();
+            AtomicLong writtenBytes = new AtomicLong();
+            FileHandle counted = (FileHandle) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {FileHandle.class}, (_, method, arguments) -> {
+                        writtenBytes.addAndGet(
+                                method.getName().equals("write") ? ((ByteBuffer) arguments[0]).remaining() : 0);
+                        return method.invoke(image, arguments);
+                    });
+
+            Capture.Answer result = new Capture(files, _ -> Io.succeeds(commit), () -> 0).into(counted, Space.RESERVED);
+
+            assertThat(result).isInstanceOf(isExclusive ? Capture.Hindrance.class : Capture.Copied.class);
+            assertThat(writtenBytes).hasValueLessThan(bytes("app.db").length + 50_000L);
+            assertThat(isExclusive || Arrays.equals(bytes("image"), bytes("app.db")))
+                    .isTrue();
+        } finally {
+            program.destroyForcibly();
+        }
+    }
+
     /// Leaves `app.db` as a program does that is killed in a large transaction. The seed selects the journal mode
     /// and the page size.
     private void leaveInTransaction(int seed) throws Exception {
@@ -158,10 +240,10 @@ final class DatabaseFormatsTest {
         }
     }
 
-    private void capture() throws IOException {
+    private Capture.Answer capture() throws IOException {
         root.unlinkIfThere(IMAGE);
         try (FileHandle image = root.createExclusive(IMAGE, 0600)) {
-            assertThat(new Capture(files, _ -> true).into(image, () -> true)).isPresent();
+            return new Capture(files, _ -> true, () -> 0).into(image, Space.RESERVED);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.NativeFolderRoot;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
@@ -57,7 +58,8 @@ final class FolderAuditTest {
                         Optional.empty(),
                         stamp,
                         true,
-                        Writer.NONE));
+                        Writer.NONE,
+                        FileKind.PLAIN));
             }
             Files.delete(folder.resolve("f" + (files - 1)));
             FolderAudit audit = new FolderAudit(edited.node, edited.catalog, new FolderIndex(store), root);

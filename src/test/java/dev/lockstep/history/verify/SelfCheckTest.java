@@ -13,6 +13,7 @@ import dev.lockstep.base.model.Revision;
 import dev.lockstep.disk.folder.NativeFolderRoot;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
@@ -94,7 +95,8 @@ final class SelfCheckTest {
                 Optional.empty(),
                 stamp,
                 true,
-                Writer.NONE));
+                Writer.NONE,
+                FileKind.PLAIN));
     }
 
     private void start(Duration every) {

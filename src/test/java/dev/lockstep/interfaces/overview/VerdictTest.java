@@ -721,6 +721,24 @@ final class VerdictTest {
     }
 
     @Test
+    void oldDataUnderAProgramCannotWait() {
+        member("web1", Speed.NONE, report -> report.setToPlace(1).setRefused(1).putConditions("unwritable", "leases"));
+        member("web2", Speed.NONE, report -> report.putConditions("database-not-copied", "app.db"));
+        member(
+                "web3",
+                Speed.NONE,
+                report -> report.setToPlace(1).setRefused(1).putConditions("database-conflict", "app (conflict).db"));
+
+        assertThat(ClusterView.of(facts()).findings())
+                .extracting(one -> one.key() + " " + one.severity())
+                .containsExactly(
+                        "database-not-copied web2 now",
+                        "unwritable web1 now",
+                        "database-conflict cluster later",
+                        "unwritable web3 later");
+    }
+
+    @Test
     void electionThatDoesNotEndIsUrgent() {
         for (String node : List.of("web1", "web2", "web3")) {
             member(node, Speed.NONE, report -> report.setHasQuorum(false).setLeaderlessMillis(MINUTE));

@@ -24,6 +24,7 @@ import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.ignore.GeneratedFiles;
 import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
@@ -181,7 +182,7 @@ final class ReconcilerTest {
         Kind kind = isDirectory ? Kind.DIRECTORY : Kind.FILE;
         Stamp stamp = new Stamp(kind, 0, inode.number(), inode.number(), 1, text.length(), 1, 0644, 1, 0, 0);
         Attributes attributes = new Attributes(0644, isDirectory ? 0 : text.length());
-        return new Item(inode, diskName, content, attributes, stamp, true, true, false, Set.of());
+        return new Item(inode, diskName, content, attributes, stamp, true, true, false, Set.of(), FileKind.PLAIN);
     }
 
     // --- the node ---
@@ -212,7 +213,7 @@ final class ReconcilerTest {
                 new OutgoingChanges(index, observation.bounds()),
                 new GeneratedFiles(Bytes.EMPTY),
                 new Unobstructed(),
-                (_, _) -> false,
+                KindMerge.PLAIN,
                 Bytes.utf8("/srv/shared"));
         Reconciler.Scope scope = new Reconciler.Scope(part, Set.of(), Set.of(), dirty.entries(), false, false);
         Reconciler.Plan plan = catalog.read(view -> Reconciler.plan(view, new HashMap<>(), folder, scope));

@@ -10,8 +10,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,6 +44,9 @@ final class DatabaseWarningsTest {
         "postmaster.pid, 0, PostgreSQL",
         "ibdata1, 0, MariaDB",
         "WiredTiger.lock, 0, MongoDB",
+        "flintlock, 0, Xapian",
+        "queries.active, 0, Prometheus",
+        "store, 4B435544, DuckDB",
         "store, BEEFC0DE, LMDB",
         "store, ED0CDAED, BoltDB"
     })
@@ -52,7 +58,7 @@ final class DatabaseWarningsTest {
         try (OutputStream out = Files.newOutputStream(solo.folder.resolve(path))) {
             out.write(ByteBuffer.allocate(4096)
                     .order(ByteOrder.nativeOrder())
-                    .putInt(16, Integer.parseUnsignedInt(magic, 16))
+                    .putInt(engine.equals("DuckDB") ? 8 : 16, Integer.parseUnsignedInt(magic, 16))
                     .array());
             solo.replica().hint(new Hint.Dirty(RelativePath.of(path), Hint.Cause.MODIFIED));
             solo.barrier(false);
@@ -85,6 +91,23 @@ final class DatabaseWarningsTest {
         assertThat(solo.catalog.read(view -> view.find(RelativePath.of("app.db-wal"))).stream())
                 .hasSize(companions);
         assertThat(solo.status().databases().warnings()).hasSize(companions);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "4096, 0"})
+    void openFileWhosePagesAreOverwrittenIsNamedUnlikeOneThatGrows(int stepBytes, int warnings) throws Exception {
+        solo.start();
+        try (FileChannel file =
+                FileChannel.open(solo.folder.resolve("store"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            for (int round = 0; round < 3; round++) {
+                file.write(ByteBuffer.allocate(4096).putInt(0, round), (long) round * stepBytes);
+                solo.replica().hint(new Hint.Dirty(RelativePath.of("store"), Hint.Cause.MODIFIED));
+                solo.barrier(false);
+                solo.pass(Duration.ofSeconds(1));
+            }
+
+            assertThat(solo.status().databases().warnings()).hasSize(warnings);
+        }
     }
 
     @Test

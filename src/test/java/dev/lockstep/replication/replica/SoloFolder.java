@@ -579,9 +579,12 @@ public final class SoloFolder {
     }
 
     void peerCommits(List<Change> changes, String... contents) {
+        peerCommits(changes, Arrays.stream(contents).map(Bytes::utf8).toList());
+    }
+
+    void peerCommits(List<Change> changes, List<Bytes> contents) {
         OperationId operation = new OperationId(PEER, 1, ++peerSequence);
-        List<Bytes> bytes = Arrays.stream(contents).map(Bytes::utf8).toList();
-        commit(Commands.encode(new Command.Propose(new Proposal(operation, changes, bytes))));
+        commit(Commands.encode(new Command.Propose(new Proposal(operation, changes, contents))));
     }
 
     void peerAgreesOn(AttributeSelection selection) {

@@ -8,6 +8,7 @@ import dev.lockstep.cluster.stream.PlainStream;
 import dev.lockstep.cluster.stream.Stream;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.folder.NativeFolderRoot;
+import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.rocksdb.RocksIndexStore;
 import java.io.IOException;
@@ -55,7 +56,8 @@ final class Side implements AutoCloseable {
         Files.write(home.resolve("folder").resolve(name), bytes);
         RelativePath path = RelativePath.of(name);
         Digest digest = Digest.of(Bytes.wrap(bytes));
-        store.inFolder().propose(digest, path, Objects.requireNonNull(folder.stat(path)), Optional.empty());
+        store.inFolder()
+                .propose(digest, path, Objects.requireNonNull(folder.stat(path)), FileKind.PLAIN, Optional.empty());
         return new Content.File(digest, bytes.length);
     }
 

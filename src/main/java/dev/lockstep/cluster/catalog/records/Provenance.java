@@ -24,6 +24,11 @@ public record Provenance(
         return grownSince.filter(since -> since.compareTo(held) <= 0).isPresent();
     }
 
+    /// Returns whether programs change the file bit by bit while they keep using it, instead of saving it as a whole.
+    public boolean isWrittenInParts() {
+        return isUnfinished || isDatabase || grownSince.isPresent();
+    }
+
     /// Returns the provenance of the next version of the file.
     ///
     /// @param replaced the revision that is being replaced; empty for a new entry

@@ -74,6 +74,12 @@ public record Stamp(
         return isSameInode(before) && sizeBytes > before.sizeBytes;
     }
 
+    /// Returns a copy that proves nothing about the content, because every file counts as changed since.
+    public Stamp withoutCtime() {
+        return new Stamp(
+                kind, device, inode, birthNanos, sizeBytes, mtimeNanos, 0, mode, links, owner, group, lists, extended);
+    }
+
     /// Whether the owner, group and mode are the same as in `other`. The access control lists and the extended
     /// attributes are compared too, if both objects include them.
     public boolean isAllowedAs(Stamp other) {

@@ -206,6 +206,7 @@ final class StatusText {
         problems(text, node, "waits for room", status.noRoom());
         problems(text, node, "cannot be read", status.unreadable());
         problems(text, node, "not committed", status.hasQuorum() ? status.changing() : List.of());
+        problems(text, node, "not copied", status.databases().uncopied());
         problems(text, node, "not supported", status.unsupported());
         problems(text, node, "warning", status.databases().warnings());
         problems(text, node, "warning", status.droppedBits());

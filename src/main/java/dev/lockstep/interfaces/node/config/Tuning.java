@@ -2,7 +2,7 @@ package dev.lockstep.interfaces.node.config;
 
 import dev.lockstep.base.model.Retention;
 import dev.lockstep.disk.state.InvalidConfiguration;
-import dev.lockstep.replication.scan.compare.CaptureBudget;
+import dev.lockstep.replication.replica.database.CaptureBudget;
 import java.time.Duration;
 import java.util.List;
 

@@ -3,9 +3,10 @@ package dev.lockstep.interfaces.node.status;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.history.verify.PathProblem;
 import dev.lockstep.history.verify.SelfCheck;
-import dev.lockstep.replication.replica.DatabaseReport;
+import dev.lockstep.replication.replica.database.DatabaseReport;
 import dev.lockstep.replication.transfer.Receiving;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a node, as the API returns it.
@@ -132,11 +133,24 @@ public record NodeStatus(
     }
 
     /// See [DatabaseReport].
-    public record Databases(List<String> contested, List<PathProblem> warnings, long lagMillis) {
+    public record Databases(
+            List<String> contested,
+            List<PathProblem> uncopied,
+            List<PathProblem> warnings,
+            List<String> copies,
+            long lagMillis) {
+        /// A node of 1.2 sends neither `uncopied` nor `copies`.
+        public Databases {
+            uncopied = Objects.requireNonNullElse(uncopied, List.of());
+            copies = Objects.requireNonNullElse(copies, List.of());
+        }
+
         public static Databases of(DatabaseReport report) {
             return new Databases(
                     report.contested().stream().map(RelativePath::toString).toList(),
+                    PathProblem.of(report.uncopied()),
                     PathProblem.of(report.warnings()),
+                    report.copies().stream().map(RelativePath::toString).toList(),
                     report.lag().toMillis());
         }
     }

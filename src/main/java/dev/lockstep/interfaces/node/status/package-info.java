@@ -3,7 +3,7 @@
 /// whether the node is ready.
 ///
 /// May use `folder`, `folder.metadata`, `ignore`, `members`, `node.checks`, `replica`, `replica.core`,
-/// `retention`, `state`, `transfer` and `verify`.
+/// `replica.database`, `retention`, `state`, `transfer` and `verify`.
 @NullMarked
 package dev.lockstep.interfaces.node.status;
 

@@ -7,7 +7,6 @@ import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.cluster.catalog.records.Provenance;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.replication.order.OrderedDirectories;
 import dev.lockstep.replication.scan.observed.FolderRules;
@@ -145,11 +144,8 @@ public final class AgreedPaths {
                 .orElse(OptionalInt.empty());
     }
 
-    /// Returns whether the entry's current version was read from an open file, or was made by appending.
+    /// Returns whether the entry's current version was written in parts, see [Provenance#isWrittenInParts].
     public boolean isLog(Entry entry) {
-        Provenance written = catalog.read(view -> view.provenance(entry));
-        return written.isUnfinished()
-                || written.isDatabase()
-                || written.grownSince().isPresent();
+        return catalog.read(view -> view.provenance(entry)).isWrittenInParts();
     }
 }

@@ -5,6 +5,7 @@ import static dev.lockstep.replication.replica.core.RemoteChange.Suspended.DOWNL
 import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Problem;
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.OrderRules;
 import java.util.Comparator;
@@ -21,6 +22,9 @@ import java.util.function.LongSupplier;
 public final class StepRetries {
     private static final long FIRST_NANOS = 2_000_000;
     private static final int DOUBLINGS_MAX = 10;
+    /// After up to this many failures, the next retry is at most 32 ms away, and a closed file does not hurry it.
+    private static final int HURRIED_COUNT_MAX = 5;
+
     private static final Failure NONE = new Failure();
     /// How long an error must last before the file is reported as unwritable. Many errors end sooner without
     /// help, for example when a program closes the file that it has saved.
@@ -29,6 +33,9 @@ public final class StepRetries {
     private final Map<RetryKey, Failure> failures = new HashMap<>();
     /// For each step that is waiting for other steps, the number of the last plan that has held it back.
     private final Map<RetryKey, Long> held = new HashMap<>();
+    /// The steps with a reported error, by the path of that error.
+    private final Map<RelativePath, RetryKey> explainedAt = new HashMap<>();
+
     private final IncomingChanges incoming;
     private final LongSupplier clock;
     private boolean isAnyExplained;
@@ -76,8 +83,20 @@ public final class StepRetries {
     public void explain(RetryKey key, Problem problem) {
         Failure failure = failure(key);
         isAnyExplained = true;
+        explainedAt.put(problem.path(), key);
         failure.explainedNanos = OptionalLong.of(failure.explainedNanos.orElseGet(clock));
         failure.problem = Optional.of(problem).filter(_ -> failure.count > 0);
+    }
+
+    /// Has a failed step retried at once, because a program has closed the file that it could not change.
+    public void closed(RelativePath path) {
+        RetryKey key = isAnyExplained ? explainedAt.get(path) : null;
+        Failure failure = key == null ? null : failures.get(key);
+        if (failure != null && failure.count > HURRIED_COUNT_MAX) {
+            // The kernel sends the event just before the file is closed, so the backoff starts again.
+            failure.count = 1;
+            failure.dueNanos = clock.getAsLong();
+        }
     }
 
     public boolean isExplained(RetryKey key, ErrorCode code) {
@@ -154,6 +173,7 @@ public final class StepRetries {
         held.values().removeIf(plan -> plan < plans);
         plans++;
         failures.keySet().removeIf(this::mayTry);
+        explainedAt.values().removeIf(key -> !failures.containsKey(key));
         isAnyExplained = isAnyExplained && failures.keySet().stream().anyMatch(this::isExplained);
         return isUnblocking;
     }

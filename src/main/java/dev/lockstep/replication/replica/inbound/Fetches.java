@@ -12,7 +12,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.Staging;
 import dev.lockstep.disk.content.space.WriteRefused;
-import dev.lockstep.replication.materialize.StepResult;
+import dev.lockstep.replication.kind.StepResult;
 import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.scan.compare.Background;

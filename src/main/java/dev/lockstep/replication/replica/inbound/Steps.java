@@ -11,10 +11,10 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.replication.kind.StepResult;
 import dev.lockstep.replication.materialize.Materializer;
 import dev.lockstep.replication.materialize.NewEntries;
 import dev.lockstep.replication.materialize.RemovedTrees;
-import dev.lockstep.replication.materialize.StepResult;
 import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.OrderPass;
 import dev.lockstep.replication.order.PendingChange;
@@ -60,7 +60,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
     private final Materializer materializer;
     private final PlacingOrder order;
     private final StepRetries retries;
-    private final DatabaseForks forks;
+
     private final NeededContents needed;
     private final Fetches fetches;
     private final StepOutcomes outcomes;
@@ -78,7 +78,6 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
             FolderTrees trees,
             Materializer materializer,
             PlacingOrder order,
-            DatabaseForks forks,
             NeededContents needed,
             StepOutcomes outcomes,
             Shortcuts shortcuts) {
@@ -89,7 +88,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         this.agreed = trees.agreed();
         this.materializer = materializer;
         this.order = order;
-        this.forks = forks;
+
         this.retries = needed.retries();
         this.needed = needed;
         this.fetches = needed.fetches();
@@ -545,10 +544,6 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
 
     boolean isFetchingFull() {
         return fetches.isFull();
-    }
-
-    public DatabaseForks forks() {
-        return forks;
     }
 
     PlacingOrder order() {

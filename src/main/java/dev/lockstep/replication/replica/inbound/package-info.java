@@ -7,8 +7,8 @@
 /// requests the missing file contents. [PlacementProblems] reports why a step has failed.
 ///
 /// May use `catalog`, `catalog.records`, `content`, `content.space`, `folder.metadata`, `ignore`, `index`,
-/// `materialize`, `order`, `owners`, `reconcile`, `replica.core`, `replica.outbound`, `scan`, `scan.compare`,
-/// `scan.observed` and `transfer`.
+/// `kind`, `materialize`, `order`, `owners`, `reconcile`, `replica.core`, `replica.outbound`, `scan`,
+/// `scan.compare`, `scan.observed` and `transfer`.
 @NullMarked
 package dev.lockstep.replication.replica.inbound;
 

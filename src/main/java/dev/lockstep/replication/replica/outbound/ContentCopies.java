@@ -154,7 +154,7 @@ public final class ContentCopies {
     /// The exception is an application's log file that was just rotated. Copying then starts again. The running
     /// attempt may have failed because the file was renamed, and its retry would take another second.
     void add(Content.File content, IndexRecord file, RelativePath path, Optional<RelativePath> grownAt) {
-        contents.inFolder().propose(content.digest(), path, file.stamp(), grownAt);
+        contents.inFolder().propose(content.digest(), path, file.stamp(), file.kind(), grownAt);
         Copy before = copying.get(content.digest());
         if (before == null
                 || (grownAt.isPresent()

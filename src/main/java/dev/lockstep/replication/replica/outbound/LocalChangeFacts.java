@@ -9,6 +9,7 @@ import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.kind.FileKinds;
 import dev.lockstep.replication.order.Completion;
 import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.OrderRules;
@@ -87,6 +88,10 @@ public final class LocalChangeFacts {
         this.proposals = proposals;
         this.targets = trees.linkTargets();
         this.longFiles = new SlowFiles<>(peers::sendingSpeed);
+    }
+
+    FileKinds kinds() {
+        return scans.kinds();
     }
 
     CloseOrder order() {
@@ -263,7 +268,7 @@ public final class LocalChangeFacts {
             }
             ClosedFile file = closed.get(item.inode());
             boolean isRenamed = record != null && !record.diskName().equals(item.diskName());
-            if (!isRenamed && item.isOpen() && index.databases().contains(item.inode())) {
+            if (!isRenamed && !scans.kinds().of(item.kind()).isOrdered()) {
                 return ChangeKind.OPEN_FILE;
             }
             if (file != null

@@ -78,7 +78,7 @@ public final class OpenProposals implements TurnTaker {
         this.contents = contents;
         this.copies = contents.copies();
         this.localChanges = localChanges;
-        this.records = new Outcomes(trees.catalog(), trees.index(), trees.observation(), trees.backlog());
+        this.records = new Outcomes(trees, scans.kinds());
         this.conflicts = new OwnConflicts(
                 trees.catalog(), trees.index().conflicts(), deletion -> request(deletion, Requested.byNobody()));
         this.undecided = new UndecidedChanges(trees, scans, times, records);
@@ -312,7 +312,7 @@ public final class OpenProposals implements TurnTaker {
     private void decided(Step.ProposedChange proposed, Outcome outcome, long sentNanos) {
         undecided.decided(proposed, outcome, sentNanos);
         contents.decided(proposed);
-        if (proposed.change() instanceof Change.Put put && !put.isImage()) {
+        if (proposed.change() instanceof Change.Put put && proposed.isContentInFile()) {
             conflicts.decided(put, outcome);
         }
         Requested request = undecided.takeRequest(proposed);

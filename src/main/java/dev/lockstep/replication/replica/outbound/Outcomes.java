@@ -4,40 +4,36 @@ import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Outcome;
-import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.cluster.catalog.records.HistoryRecord;
-import dev.lockstep.disk.index.DatabaseNotes;
-import dev.lockstep.disk.index.DatabaseNotes.Fork;
 import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.ProposalRecord;
+import dev.lockstep.replication.kind.FileKinds;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.Backlog;
+import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Writes the outcomes of this node's proposals to the folder index. Only the control loop uses this class.
 final class Outcomes {
     private final Catalog catalog;
     private final FolderIndex index;
     private final Observation observation;
+    private final FileKinds kinds;
     private final Backlog backlog;
 
-    Outcomes(Catalog catalog, FolderIndex index, Observation observation, Backlog backlog) {
-        this.catalog = catalog;
-        this.index = index;
-        this.observation = observation;
-        this.backlog = backlog;
+    Outcomes(FolderTrees trees, FileKinds kinds) {
+        this.catalog = trees.catalog();
+        this.index = trees.index();
+        this.observation = trees.observation();
+        this.backlog = trees.backlog();
+        this.kinds = kinds;
     }
 
     /// Works out whether a saved file was committed, if the outcome of its proposal is unknown. The change counts
@@ -65,10 +61,13 @@ final class Outcomes {
     }
 
     void record(ProposalRecord.RecordedChange part, Outcome outcome) {
-        if (part.kind() == ProposalRecord.Effect.PUT
-                && part.agreed().size() == 1
-                && index.databases().contains(part.agreed().getFirst().inode())
-                && recordFork(part.agreed().getFirst(), outcome)) {
+        Optional<IndexRecord> kept = Optional.of(part)
+                .filter(_ -> part.kind() == ProposalRecord.Effect.PUT
+                        && part.agreed().size() == 1)
+                .map(_ -> part.agreed().getFirst())
+                .flatMap(proposed -> kinds.of(proposed.kind()).keptAfter(proposed, outcome));
+        if (kept.isPresent()) {
+            put(kept.get());
             return;
         }
         switch (outcome) {
@@ -76,63 +75,6 @@ final class Outcomes {
             case Outcome.Copied(EntryId copy, Revision revision) -> record(part, copy, revision);
             case Outcome.Overruled _, Outcome.Refused _ -> record(part, EntryId.ROOT, Revision.NONE);
         }
-    }
-
-    /// Keeps a live database at its entry if its image has gone to a conflict copy, so that the file is not
-    /// renamed.
-    ///
-    /// @return false if the outcome has to be recorded as for any other file
-    private boolean recordFork(IndexRecord agreed, Outcome outcome) {
-        DatabaseNotes notes = index.databases();
-        IndexRecord before = index.record(agreed.inode());
-        Optional<Fork> fork = notes.fork(before);
-        Entry winner = catalog.<@Nullable Entry>read(view -> {
-            Entry copy = outcome instanceof Outcome.Copied copied ? view.entry(copied.copy()) : null;
-            Entry own = view.entry(agreed.id());
-            return own != null || copy == null
-                    ? own
-                    : view.child(copy.parent(), agreed.diskName().name());
-        });
-        Optional<Fork> next = switch (outcome) {
-            case Outcome.Copied(EntryId copy, Revision revision)
-            when winner != null && !winner.content().isDirectory() ->
-                Optional.of(new Fork(
-                        copy,
-                        revision,
-                        fork.map(Fork::divergedMillis).orElseGet(() -> divergedMillis(winner, before))));
-            case Outcome.Accepted(EntryId entry, Revision revision)
-            when !entry.equals(agreed.id()) -> fork.map(one -> new Fork(entry, revision, one.divergedMillis()));
-            case Outcome.Copied _, Outcome.Accepted _ -> Optional.empty();
-            case Outcome.Overruled _, Outcome.Refused _ -> fork;
-        };
-        notes.put(agreed.inode(), notes.of(agreed.inode()).forked(next));
-        if (next.isPresent() && (outcome instanceof Outcome.Copied || outcome instanceof Outcome.Accepted)) {
-            put(agreed.being(winner == null ? agreed.id() : winner.id(), Revision.NONE, false));
-            backlog.incoming().changed(next.get().copy());
-        }
-        return next.isPresent();
-    }
-
-    /// Returns when the base was superseded. If the history no longer has the base, an earlier time is returned.
-    private long divergedMillis(Entry winner, @Nullable IndexRecord base) {
-        return catalog
-                .read(view -> view.history(
-                        Objects.requireNonNullElse(view.path(winner.id()), RelativePath.ROOT), Integer.MAX_VALUE))
-                .stream()
-                .filter(one -> one.entry().equals(winner.id()))
-                .flatMap(one -> base == null
-                        ? Stream.of(one.by().clockMillis())
-                        : one
-                                .superseded()
-                                .filter(_ -> one.revision().equals(base.revision()))
-                                .map(HistoryRecord.Superseded::clockMillis)
-                                .stream())
-                .min(Long::compare)
-                .orElse(
-                        base == null
-                                ? 0
-                                : TimeUnit.NANOSECONDS.toMillis(
-                                        base.attributes().mtimeNanos()));
     }
 
     private void put(IndexRecord record) {

@@ -6,6 +6,7 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.kind.FileKinds;
 import dev.lockstep.replication.order.DirectoriesAbove;
 import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.OrderPass;
@@ -127,6 +128,10 @@ public final class ProposalGate implements TurnTaker {
     @Override
     public long restNanos(long nowNanos) {
         return nextNanos.isPresent() ? Math.max(0, nextNanos.getAsLong() - nowNanos) : NEVER;
+    }
+
+    public FileKinds kinds() {
+        return changes.kinds();
     }
 
     public boolean isCrowded() {
@@ -270,14 +275,24 @@ public final class ProposalGate implements TurnTaker {
         (groups.isEmpty() ? all : groups)
                 .forEach(group -> Lineup.files(group).forEach(file -> selected.survey.add(file, true)));
         Map<Inode, HoldReason> obstacles = checks.obstacles(groups, nowNanos);
+        Set<Inode> uncopied = beginCopies(groups, obstacles.keySet(), selected.survey);
+        List<PendingChange<Inode>> pending = selected.survey.changes();
+        LiveFileOrder live = new LiveFileOrder(kinds().live()
+                .holds(
+                        pending,
+                        file -> lineup.files().contains(file)
+                                && !obstacles.containsKey(file)
+                                && !uncopied.contains(file),
+                        plan.isPartial()));
+        live.addObstacles(groups, obstacles);
         PlannedChanges planned = new PlannedChanges(
                 groups,
                 lineup.files(),
                 obstacles,
-                beginCopies(groups, obstacles.keySet(), selected.survey),
+                uncopied,
                 plan.isPartial() ? selected.deletions : new DirectoriesAbove<>());
         ProposalRound round = ProposalRound.decide(
-                planned.addTo(selected.survey.changes(), change -> withoutStep(change, plan, nowNanos)),
+                planned.addTo(pending, change -> withoutStep(change, plan, nowNanos)),
                 lineup,
                 unplanned::reason,
                 nowNanos);
@@ -286,13 +301,19 @@ public final class ProposalGate implements TurnTaker {
                 && trees.observation().isComplete()
                 && proposals.files().isEmpty()
                 && first.isCaughtUp();
+        queue(live.join(round.groups()), round, selected.survey);
+        selected.survey.events().forgetBefore(round.pending());
+        followUp(round, selected, isFinal, nowNanos);
+    }
+
+    private void queue(List<List<Step.ProposedChange>> groups, ProposalRound round, LocalChangeFacts.Survey survey) {
         Set<Inode> timed = new HashSet<>();
         Map<Inode, PendingChange<Inode>> facts = new HashMap<>();
         round.pending().forEach(change -> facts.put(change.subject(), change));
-        for (List<Step.ProposedChange> group : round.groups()) {
+        for (List<Step.ProposedChange> group : groups) {
             FailPoint.PROPOSING_PLANNED.pass();
             for (Inode inode : Lineup.files(group)) {
-                ClosedFile file = selected.survey.closed(inode).orElse(null);
+                ClosedFile file = survey.closed(inode).orElse(null);
                 if (file != null && timed.add(inode)) {
                     times.proposed(inode, file.path(), file.queuedNanos());
                 }
@@ -304,8 +325,6 @@ public final class ProposalGate implements TurnTaker {
                             .filter(Objects::nonNull)
                             .toList());
         }
-        selected.survey.events().forgetBefore(round.pending());
-        followUp(round, selected, isFinal, nowNanos);
     }
 
     /// Starts copying the large files among the changes to a majority of the voters.

@@ -80,9 +80,9 @@ public final class ProposedContents {
             return List.of();
         }
         RelativePath path = trees.locations().path(proposed.agreed().getFirst().diskName());
-        if (trees.index().databases().contains(proposed.agreed().getFirst().inode())) {
-            try (OpenContent image = store.open(file.digest(), ContentCheck.STORED_FILES)) {
-                return image == null ? null : List.of(image.first(file.sizeBytes()));
+        if (!proposed.isContentInFile()) {
+            try (OpenContent stored = store.open(file.digest(), ContentCheck.STORED_FILES)) {
+                return stored == null ? null : List.of(stored.first(file.sizeBytes()));
             } catch (IOException unreadable) {
                 return null;
             }

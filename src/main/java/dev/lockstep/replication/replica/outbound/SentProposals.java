@@ -105,9 +105,9 @@ final class SentProposals {
         trees.index()
                 .propose(new ProposalRecord(
                         receipt, batch.stream().map(Outcomes::part).toList()));
-        if (batch.stream().anyMatch(one -> one.change().isImage())) {
-            // If a power loss made this node forget an image, the database's next image would conflict with it.
-            trees.index().databases().sync();
+        if (!batch.stream().allMatch(Step.ProposedChange::isContentInFile)) {
+            // If a power loss made this node forget such a content, the file's next one would conflict with it.
+            trees.index().sync();
         }
         sent.put(operation, new Sent(receipt, batch, times.nowNanos()));
         trees.catalog().sent().add(operation, sentContents);

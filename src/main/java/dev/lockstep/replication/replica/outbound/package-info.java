@@ -15,9 +15,9 @@
 /// 5. **Commit.** The change waits in [QueuedChanges] and [SentProposals]. [Outcomes] then updates the folder index.
 ///    On a reader, [LocalChangePolicy] reverts the change instead.
 ///
-/// May use `catalog`, `catalog.records`, `content`, `content.read`, `folder`, `folder.metadata`, `ignore`, `index`,
-/// `materialize`, `order`, `owners`, `propose`, `reconcile`, `replica.core`, `replica.recovery`, `scan`,
-/// `scan.compare`, `scan.observed` and `transfer`.
+/// May use `catalog`, `catalog.records`, `content`, `content.read`, `folder`, `folder.metadata`, `ignore`,
+/// `index`, `kind`, `materialize`, `order`, `owners`, `propose`, `reconcile`, `replica.core`,
+/// `replica.recovery`, `scan`, `scan.compare`, `scan.observed` and `transfer`.
 @NullMarked
 package dev.lockstep.replication.replica.outbound;
 

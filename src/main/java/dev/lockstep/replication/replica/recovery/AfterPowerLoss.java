@@ -24,7 +24,7 @@ import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.SpillingSet;
-import dev.lockstep.disk.sqlite.DatabaseFiles;
+import dev.lockstep.replication.kind.FileKinds;
 import dev.lockstep.replication.materialize.Locations;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.replica.core.Backlog;
@@ -99,6 +99,7 @@ public final class AfterPowerLoss {
     private final ContentStore contents;
     private final LostDirectories directories;
     private final WaitingChanges waiting;
+    private final FileKinds kinds;
     private final UndoneFiles undone;
     private final Set<Inode> read = new HashSet<>();
     /// The diagnosis of each file that a worker has examined. The key is the scanned state of the file, so a
@@ -141,8 +142,14 @@ public final class AfterPowerLoss {
     }
 
     public AfterPowerLoss(
-            PowerLoss loss, FolderTrees trees, FolderStores stores, ClusterLink cluster, WaitingChanges waiting) {
+            PowerLoss loss,
+            FolderTrees trees,
+            FolderStores stores,
+            ClusterLink cluster,
+            WaitingChanges waiting,
+            FileKinds kinds) {
         this.waiting = waiting;
+        this.kinds = kinds;
         this.undone = stores.undone();
         this.loss = loss;
         this.cluster = cluster;
@@ -309,18 +316,7 @@ public final class AfterPowerLoss {
                 ? !isCommitted && !isMerged(file)
                 : revision.isEmpty()
                         && item.stamp().sizeBytes() > 0
-                        && (waiting.hasRewritten(item, base) || isDatabase(file));
-    }
-
-    /// SQLite flushes each transaction, even if this node has not recognized the database as live yet. A file
-    /// that this node has written does not qualify, because its mtime differs from its ctime.
-    private boolean isDatabase(Doubtful file) {
-        Stamp stamp = file.item().stamp();
-        return Io.orElse(
-                () -> stamp.mtimeNanos() == stamp.ctimeNanos()
-                        && DatabaseFiles.isPossibleSize(stamp.sizeBytes())
-                        && new DatabaseFiles(folder, file.path()).exists(),
-                false);
+                        && (waiting.hasRewritten(item, base) || kinds.hasFlushed(file.path(), item.stamp()));
     }
 
     /// Corrects the index records of the changed files, so that reconciliation reverts the damage and proposes
@@ -417,10 +413,9 @@ public final class AfterPowerLoss {
     /// changed, so [#isOfThisNode] also looks for evidence that does not depend on the clock. A later change
     /// overwrites the ctime, which [#isUnwrittenSinceBoot] takes into account.
     private boolean isDoubtful(Item item) {
-        // SQLite and this node flush a live database, so its image is always a committed state.
         return item.isRead()
                 && observation.isDiffering(item.inode())
-                && !index.databases().contains(item.inode())
+                && kinds.of(item.kind()).isDamagedByPowerLoss()
                 && (isTouched(item.stamp()) || isOfThisNode(item) || isUnwrittenSinceBoot(item));
     }
 

@@ -16,6 +16,7 @@ import dev.lockstep.disk.folder.metadata.DirectoryItem;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
@@ -243,7 +244,8 @@ public final class Leftovers {
                         Optional.empty(),
                         made,
                         true,
-                        Writer.NONE));
+                        Writer.NONE,
+                        FileKind.PLAIN));
             }
         }
         remove(note);

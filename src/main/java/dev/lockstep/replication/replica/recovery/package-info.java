@@ -7,7 +7,7 @@
 /// older state. docs/guarantees.md describes the same behavior for administrators.
 ///
 /// May use `catalog`, `catalog.records`, `content`, `content.read`, `folder`, `folder.metadata`, `index`,
-/// `materialize`, `owners`, `reconcile`, `replica.core`, `scan`, `scan.compare`, `scan.observed`, `sqlite` and
+/// `kind`, `materialize`, `owners`, `reconcile`, `replica.core`, `scan`, `scan.compare`, `scan.observed` and
 /// `transfer`.
 @NullMarked
 package dev.lockstep.replication.replica.recovery;

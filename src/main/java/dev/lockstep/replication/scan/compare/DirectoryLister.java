@@ -17,7 +17,7 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.linux.Errno;
 import dev.lockstep.disk.owners.Owners;
-import dev.lockstep.disk.sqlite.CompanionFile;
+import dev.lockstep.replication.kind.LiveFiles;
 import dev.lockstep.replication.order.Completion;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.compare.FolderScanner.Cause;
@@ -36,7 +36,7 @@ public final class DirectoryLister {
     private final Owners owners;
     private final IgnoredPaths rules;
     private final StampProof proof;
-    private final UnprotectedDatabases databases;
+    private final LiveFiles live;
 
     /// The names in a directory that have to be compared with the index.
     ///
@@ -50,14 +50,14 @@ public final class DirectoryLister {
             Owners owners,
             IgnoredPaths rules,
             StampProof proof,
-            UnprotectedDatabases databases) {
+            LiveFiles live) {
         this.root = root;
         this.index = index;
         this.observation = observation;
         this.owners = owners;
         this.rules = rules;
         this.proof = proof;
-        this.databases = databases;
+        this.live = live;
     }
 
     public Observation observation() {
@@ -161,14 +161,12 @@ public final class DirectoryLister {
             }
             Name name = item.name();
             IndexRecord record = takeRecord(name);
-            lister.databases.notice(path, name);
+            boolean mayBePart = lister.live.listed(path, name);
             if (item.kind() == Kind.DIRECTORY || (stamp != null && stamp.kind() == Kind.DIRECTORY)) {
                 names.addDirectory(name);
-            } else if (record != null
-                    && (CompanionFile.of(name) != null
-                            || lister.index.databases().contains(record.inode()))) {
+            } else if (record != null && (mayBePart || !record.kind().isContentInFile())) {
                 names.addOther(name);
-            } else if (lister.mayDiffer(path.child(name), record, stamp)) {
+            } else if (mayBePart || lister.mayDiffer(path.child(name), record, stamp)) {
                 if (stamp != null && lister.isNewOrInPlace(stamp, new DiskName(directory, name))) {
                     names.addFile(name, Completion.listed(stamp.ctimeNanos(), path.depth() + 1, stamp.inode()));
                 } else {
@@ -204,7 +202,7 @@ public final class DirectoryLister {
 
     private boolean mayDiffer(RelativePath path, @Nullable IndexRecord record, @Nullable Stamp stamp) {
         return record == null
-                ? !rules.isIgnored(path, false) || CompanionFile.of(path.name()) != null
+                ? !rules.isIgnored(path, false)
                 : stamp == null
                         || observation.isMissing(record.inode())
                         || !isSame(record, stamp)

@@ -15,10 +15,14 @@ import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.ignore.IgnoredPaths;
 import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.owners.Owners;
+import dev.lockstep.replication.kind.FileKinds;
+import dev.lockstep.replication.kind.Handling;
+import dev.lockstep.replication.kind.ScanResult;
 import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.ProposedFiles;
 import dev.lockstep.replication.scan.compare.FileReader.StableRead;
@@ -72,7 +76,7 @@ public final class FolderScanner {
     private final IgnoredPaths rules;
     private final StampProof proof;
     private final OpenFiles open;
-    private final LiveDatabases databases;
+    private final FileKinds kinds;
     private final PathProbe probe;
     private final DroppedBits droppedBits;
     private final ProposedFiles undecided;
@@ -86,8 +90,8 @@ public final class FolderScanner {
     private boolean isAnsweringRequests;
 
     /// @param contents receives the bytes of small changed files
-    public FolderScanner(ObservedFolder folder, SmallContents contents, StampProof proof, LiveDatabases databases) {
-        this.databases = databases;
+    public FolderScanner(ObservedFolder folder, SmallContents contents, StampProof proof, FileKinds kinds) {
+        this.kinds = kinds;
         this.root = folder.root();
         this.index = folder.index();
         this.observation = folder.observation();
@@ -128,8 +132,8 @@ public final class FolderScanner {
         return probe;
     }
 
-    public LiveDatabases databases() {
-        return databases;
+    public FileKinds kinds() {
+        return kinds;
     }
 
     public OpenFiles openFiles() {
@@ -137,7 +141,7 @@ public final class FolderScanner {
     }
 
     public DirectoryLister lister() {
-        return new DirectoryLister(root, index, observation, owners, rules, proof, databases.unprotected());
+        return new DirectoryLister(root, index, observation, owners, rules, proof, kinds.live());
     }
 
     /// Starts a round of comparisons. Within one round, each parent directory is checked only once.
@@ -189,12 +193,15 @@ public final class FolderScanner {
                     || stamp == null
                     || stamp.kind() != Kind.FILE
                     || isLeftOut(path, diskName, stamp)
-                    || databases.isLocalCompanion(path)
-                    || index.databases().contains(Inode.of(stamp, diskName))) {
+                    || kinds.live().wholeOf(path).isPresent()) {
                 return new ScanResult.Compared();
             }
             Inode inode = Inode.of(stamp, diskName);
             IndexRecord record = index.record(inode);
+            Item before = observation.item(inode);
+            if (before != null && !before.kind().isContentInFile()) {
+                return new ScanResult.Compared();
+            }
             boolean isEdited = record == null || !stamp.isUnchangedSince(record.stamp());
             // Do not overwrite the scan result of an earlier edit, because that edit may already be proposed.
             if (isEdited && !observation.isDiffering(inode)) {
@@ -304,7 +311,7 @@ public final class FolderScanner {
         }
         if (stamp == null
                 || stamp.kind() == Kind.SPECIAL
-                || (stamp.kind() == Kind.FILE && databases.isLocalCompanion(path))
+                || (stamp.kind() == Kind.FILE && kinds.live().wholeOf(path).isPresent())
                 || isLeftOut(path, diskName, stamp)) {
             if (before != null) {
                 observation.miss(before.inode());
@@ -324,11 +331,56 @@ public final class FolderScanner {
                 see(inode, diskName, new Content.Symlink(root.readlink(path)), stamp);
                 yield new ScanResult.Compared();
             }
-            case FILE, SPECIAL ->
-                databases.recognition().isLive(path, stamp, false)
-                        ? databases.compare(path, unread(inode, diskName, withLists(path, stamp)))
-                        : compareFile(path, inode, diskName, stamp, cause, mayGrow);
+            case FILE, SPECIAL -> kinds.capture(new ScannedFile(path, diskName, stamp, cause, mayGrow));
         };
+    }
+
+    private final class ScannedFile implements Handling.FoundFile {
+        private final RelativePath path;
+        private final DiskName diskName;
+        private final Inode inode;
+        private final Stamp stamp;
+        private final Cause cause;
+        private final boolean mayGrow;
+
+        private ScannedFile(RelativePath path, DiskName diskName, Stamp stamp, Cause cause, boolean mayGrow) {
+            this.path = path;
+            this.diskName = diskName;
+            this.inode = Inode.of(stamp, diskName);
+            this.stamp = stamp;
+            this.cause = cause;
+            this.mayGrow = mayGrow;
+        }
+
+        @Override
+        public RelativePath path() {
+            return path;
+        }
+
+        @Override
+        public Stamp stamp() {
+            return stamp;
+        }
+
+        @Override
+        public @Nullable IndexRecord record() {
+            return index.record(inode);
+        }
+
+        @Override
+        public boolean isWritten() {
+            return open.isWritten(path);
+        }
+
+        @Override
+        public Item unread() throws IOException {
+            return FolderScanner.this.unread(inode, diskName, withLists(path, stamp));
+        }
+
+        @Override
+        public ScanResult read() throws IOException {
+            return compareFile(path, inode, diskName, stamp, cause, mayGrow);
+        }
     }
 
     /// Returns whether the path is excluded from replication. That applies to a new ignored file, and to a new
@@ -382,10 +434,13 @@ public final class FolderScanner {
             RelativePath path = item.isNameable() ? directory.child(item.name()) : null;
             Stamp stamp = path == null ? null : root.stat(path);
             boolean isDirectory = stamp != null && stamp.kind() == Kind.DIRECTORY;
-            boolean isLeftover = path != null
-                    && stamp != null
-                    && (stamp.kind() == Kind.SPECIAL || databases.isLocalCompanion(path))
-                    && leftBehind.contains(directory);
+            Optional<RelativePath> whole =
+                    path == null ? Optional.empty() : kinds.live().wholeOf(path);
+            boolean isLeftover =
+                    whole.filter(one -> rules.isIgnored(one, false)).isPresent()
+                            || (stamp != null
+                                    && (stamp.kind() == Kind.SPECIAL || whole.isPresent())
+                                    && leftBehind.contains(directory));
             isOnlyIgnored.set(path != null
                     && (isLeftover || rules.isIgnored(path, isDirectory) || (isDirectory && holdsOnlyIgnored(path))));
             return isOnlyIgnored.get();
@@ -461,6 +516,14 @@ public final class FolderScanner {
             return new ScanResult.Unsettled();
         }
         FailPoint.SCANNING_READ.pass();
+        return seeRead(path, diskName, stamp, read, cause);
+    }
+
+    private ScanResult seeRead(RelativePath path, DiskName diskName, Stamp stamp, StableRead read, Cause cause)
+            throws IOException {
+        Inode inode = Inode.of(stamp, diskName);
+        IndexRecord record = index.record(inode);
+        Item known = observation.item(inode);
         Digest digest = read.content().digest();
         boolean isEdited = record == null || !record.content().equals(read.content());
         if (isEdited) {
@@ -479,7 +542,8 @@ public final class FolderScanner {
                 !proof.isChangedThisTick(stamp),
                 true,
                 isOpen,
-                read.prefixes()));
+                read.prefixes(),
+                read.isGrown() ? FileKind.GROWING : record == null || isEdited ? FileKind.PLAIN : record.kind()));
         compareOtherNames(inode, read.stamp());
         compareUncommittedLinks(stamp.links() > 1 ? base(inode, diskName) : null, read.content(), stamp);
         return read.isGrown() || read.mayGrow()
@@ -513,7 +577,8 @@ public final class FolderScanner {
                 record.isSettled(),
                 true,
                 isOpen,
-                Set.of()));
+                Set.of(),
+                record.kind()));
     }
 
     /// Returns the earlier versions of the file on which a new edit may be based.
@@ -621,12 +686,31 @@ public final class FolderScanner {
 
     private Item unread(Inode inode, DiskName diskName, Stamp stamp) {
         return new Item(
-                inode, diskName, UNREAD, attributes(inode, diskName, stamp), stamp, false, false, false, Set.of());
+                inode,
+                diskName,
+                UNREAD,
+                attributes(inode, diskName, stamp),
+                stamp,
+                false,
+                false,
+                false,
+                Set.of(),
+                FileKind.PLAIN);
     }
 
     /// Records the scan result for a directory or symlink.
     private void see(Inode inode, DiskName diskName, Content content, Stamp stamp) {
-        see(new Item(inode, diskName, content, attributes(inode, diskName, stamp), stamp, true, true, false, Set.of()));
+        see(new Item(
+                inode,
+                diskName,
+                content,
+                attributes(inode, diskName, stamp),
+                stamp,
+                true,
+                true,
+                false,
+                Set.of(),
+                FileKind.PLAIN));
     }
 
     private Attributes attributes(Inode inode, DiskName diskName, Stamp stamp) {

@@ -1,6 +1,7 @@
 package dev.lockstep.replication.scan.compare;
 
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.replication.kind.ScanResult;
 import dev.lockstep.replication.scan.compare.FileReader.StableRead;
 import dev.lockstep.replication.scan.observed.Subtree;
 import java.io.IOException;

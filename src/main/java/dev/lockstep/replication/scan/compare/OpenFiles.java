@@ -80,6 +80,10 @@ public final class OpenFiles {
         }
     }
 
+    boolean isWritten(RelativePath path) {
+        return written.contains(path);
+    }
+
     public List<RelativePath> paths() {
         return List.copyOf(written);
     }

@@ -73,18 +73,18 @@ public final class StampProof {
     }
 
     /// Returns whether the file was changed in a clock tick before this time, or before the clock was set back.
-    boolean isOlderThan(Stamp stamp, long nanos) {
+    public boolean isOlderThan(Stamp stamp, long nanos) {
         return stamp.ctimeNanos() + tickOf(stamp) < nanos || stamp.ctimeNanos() > nowNanos() + SECOND_NANOS;
     }
 
-    long nowNanos() {
+    public long nowNanos() {
         Instant now = wallClock.instant();
         return now.getEpochSecond() * 1_000_000_000L + now.getNano();
     }
 
     /// Returns whether the file changed within the current clock tick, so that another write might not change its
     /// ctime.
-    boolean isChangedThisTick(Stamp stamp) {
+    public boolean isChangedThisTick(Stamp stamp) {
         return isChangedWithin(stamp, tickOf(stamp));
     }
 

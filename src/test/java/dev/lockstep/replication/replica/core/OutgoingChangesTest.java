@@ -11,6 +11,7 @@ import dev.lockstep.base.model.Revision;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
@@ -34,7 +35,8 @@ final class OutgoingChangesTest {
             true,
             true,
             false,
-            Set.of());
+            Set.of(),
+            FileKind.PLAIN);
     private static final List<IndexRecord> CHANGE = List.of(ITEM.record(EntryId.ROOT, Revision.NONE, false));
 
     private final FolderIndex index = new FolderIndex(new MemoryIndexStore());

@@ -1,4 +1,4 @@
-package dev.lockstep.replication.scan.compare;
+package dev.lockstep.replication.kind;
 
 import dev.lockstep.base.model.Content;
 import dev.lockstep.disk.folder.metadata.Stamp;
@@ -18,10 +18,10 @@ public sealed interface ScanResult {
     /// @param isContinued whether the file starts with a known version
     record Grown(Inode inode, boolean isBehind, boolean isContinued) implements ScanResult {}
 
-    /// The file is a live SQLite database, see [LiveDatabases].
+    /// The file is captured on a schedule of its own, see [LiveFiles].
     ///
-    /// @param isAwaited whether an image that `sync` has to wait for is still being captured
-    record Database(boolean isAwaited) implements ScanResult {}
+    /// @param isAwaited whether a capture that `sync` has to wait for is still running
+    record Live(boolean isAwaited) implements ScanResult {}
 
     /// The file that was last observed at the path is missing.
     record Gone(Inode inode) implements ScanResult {}
@@ -29,7 +29,7 @@ public sealed interface ScanResult {
     /// A program is writing to the file. The caller should compare the path again shortly.
     record Unsettled() implements ScanResult {}
 
-    /// The file is large. The caller should read it with [FolderScanner#readLarge], and then compare the path
+    /// The file is large. The caller should read it with `FolderScanner.readLarge`, and then compare the path
     /// again.
     ///
     /// @param earlier earlier versions of the file, which may be prefixes of the current content

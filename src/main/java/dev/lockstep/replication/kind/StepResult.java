@@ -1,4 +1,4 @@
-package dev.lockstep.replication.materialize;
+package dev.lockstep.replication.kind;
 
 import dev.lockstep.base.failure.Causes;
 import dev.lockstep.base.failure.ErrorCode;
@@ -33,11 +33,11 @@ public sealed interface StepResult {
 
     /// The step cannot run at present, for the given reason.
     record Refused(RelativePath path, ErrorCode code, String reason) implements StepResult {
-        Refused(RelativePath path, String reason) {
+        public Refused(RelativePath path, String reason) {
             this(path, ErrorCode.OTHER, reason);
         }
 
-        Refused(RelativePath path, IOException failure) {
+        public Refused(RelativePath path, IOException failure) {
             this(path, ErrorCode.of(failure), Causes.message(failure));
         }
     }
