@@ -33,8 +33,10 @@ public final class CaptureBudget {
     }
 
     /// Returns how long the next image of a changed database has to wait.
-    long restNanos(Inode file, long nowNanos) {
-        Spent last = spent.computeIfPresent(file, (_, one) -> new Spent(one.weight(), one.atNanos(), true));
+    ///
+    /// @param isChanged false if the capture only has to confirm the last image, which takes no share
+    long restNanos(Inode file, boolean isChanged, long nowNanos) {
+        Spent last = spent.computeIfPresent(file, (_, one) -> new Spent(one.weight(), one.atNanos(), isChanged));
         return last == null ? 0 : Math.max(0, last.atNanos() + pauseNanos(last, total(Spent::isWaiting)) - nowNanos);
     }
 

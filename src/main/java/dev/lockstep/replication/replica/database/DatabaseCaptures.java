@@ -178,7 +178,7 @@ final class DatabaseCaptures {
 
     /// Returns how long a capture that nobody has demanded has to wait.
     private long pauseNanos(LiveDatabase one, DatabaseFiles.Stamps stamps, boolean isStored) {
-        long restNanos = budget.restNanos(one.file, clock.getAsLong());
+        long restNanos = budget.restNanos(one.file, !stamps.equals(one.capturedStamps), clock.getAsLong());
         CaptureFailures.Failure failure = one.failures.last().orElse(null);
         if (failure != null) {
             boolean hasCalmedDown = !stamps.equals(failure.stamps())
@@ -242,13 +242,16 @@ final class DatabaseCaptures {
         if (one.image != null
                 || live.records(one).stream()
                         .noneMatch(record -> record.content().equals(content))) {
-            // A receiver stores the image, and writes the changed pages to the journal and to the database.
-            budget.spend(one.file, content.sizeBytes() + 2 * image.changedBytes(), clock.getAsLong());
+            // A receiver stores the image, and writes the changed pages to the journal and to the database. The first
+            // image has no predecessor to tell which pages those are.
+            long changedBytes = one.image == null ? 0 : image.changedBytes();
+            budget.spend(one.file, content.sizeBytes() + 2 * changedBytes, clock.getAsLong());
         }
         one.image = content;
         one.proof = stamps.all().allMatch(stamp -> proof.isOlderThan(stamp, begun.settledNanos()))
                 ? stamps.proofOf(content)
                 : 0;
+        one.capturedStamps = stamps;
         one.isSeen = false;
         one.imageSinceNanos = one.outdatedSinceNanos;
         one.outdatedSinceNanos = begun.nanos();

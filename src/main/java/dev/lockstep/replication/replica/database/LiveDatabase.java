@@ -19,6 +19,9 @@ final class LiveDatabase {
     Content.@Nullable File image;
     /// A checksum of the image and of the stat data that prove it, or 0.
     long proof;
+    /// The stat data of the latest image, even if they were too recent to prove it. Null before the first capture.
+    DatabaseFiles.@Nullable Stamps capturedStamps;
+
     /// The time of the last write that the image contains, in nanoseconds since 1970.
     long writtenNanos;
     /// Whether the `Observation` has the image.

@@ -16,9 +16,9 @@ final class CaptureBudgetTest {
         budget.spend(file(1), BYTES, 0);
         budget.spend(file(2), BYTES, 0);
 
-        assertThat(budget.restNanos(file(1), 0)).isEqualTo(16 * SECOND_NANOS);
-        assertThat(budget.restNanos(file(2), 0)).isEqualTo(32 * SECOND_NANOS);
-        assertThat(budget.restNanos(file(1), 0)).isEqualTo(32 * SECOND_NANOS);
+        assertThat(budget.restNanos(file(1), true, 0)).isEqualTo(16 * SECOND_NANOS);
+        assertThat(budget.restNanos(file(2), true, 0)).isEqualTo(32 * SECOND_NANOS);
+        assertThat(budget.restNanos(file(1), true, 0)).isEqualTo(32 * SECOND_NANOS);
     }
 
     @Test
@@ -26,10 +26,11 @@ final class CaptureBudgetTest {
         for (int number = 1; number <= 10; number++) {
             budget.spend(file(number), BYTES, 0);
         }
-        long _ = budget.restNanos(file(2), 0);
+        long _ = budget.restNanos(file(2), true, 0);
         budget.settled(file(2));
+        long _ = budget.restNanos(file(3), false, 0);
 
-        assertThat(budget.restNanos(file(1), 0)).isEqualTo(16 * SECOND_NANOS);
+        assertThat(budget.restNanos(file(1), true, 0)).isEqualTo(16 * SECOND_NANOS);
     }
 
     private static Inode file(int number) {
