@@ -52,7 +52,7 @@ final class DatabaseSimulationTest {
         "204, a rename waits for the edition that has replaced a database",
         "225, a rename waits for that edition while it is being scanned",
         "389, the empty log of an empty database is not replicated",
-        "447, a rename is not committed just before that edition"
+        "447, that edition precedes the rename and survives a power loss"
     })
     void choresThatOnceFailed(long seed, String rule) throws IOException, InterruptedException {
         assertThat(Soak.run(seed, 1, DatabaseChores::script)).as(rule).isEmpty();

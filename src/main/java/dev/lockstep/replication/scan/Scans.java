@@ -166,7 +166,10 @@ public final class Scans {
     // --- hints ---
 
     public void take(Hint hint) {
-        if (hint instanceof Hint.Dirty(RelativePath path, Hint.Cause cause) && cause == Hint.Cause.CLOSED) {
+        // The watcher reports the first close after a rename into the folder as a part of that rename.
+        if (hint instanceof Hint.Dirty(RelativePath path, Hint.Cause cause)
+                && (cause == Hint.Cause.CLOSED || cause == Hint.Cause.MOVED_IN)) {
+
             events.closed().accept(path);
         }
         if (hint instanceof Hint.Dirty(RelativePath path, Hint.Cause cause)

@@ -138,15 +138,16 @@ final class DatabaseCopiesTest {
         assertThat(folder.rows("app.db")).isEqualTo("b");
     }
 
-    @Test
-    void waitingPlainFileIsPlacedWithinATenthOfASecondAfterTheClose() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"CLOSED", "MOVED_IN"})
+    void waitingPlainFileIsPlacedWithinATenthOfASecondAfterTheClose(Hint.Cause cause) throws Exception {
         solo.peerCreates("leases", "one");
         solo.awaitSettled();
         try (var _ = Files.newOutputStream(folder.at("leases"), StandardOpenOption.APPEND)) {
             solo.peerEdits("leases", "two");
             solo.pass(Duration.ofMillis(8500));
         }
-        folder.hint("leases", Hint.Cause.CLOSED);
+        folder.hint("leases", cause);
         solo.pass(Duration.ofMillis(100));
 
         assertThat(folder.at("leases")).hasContent("two");

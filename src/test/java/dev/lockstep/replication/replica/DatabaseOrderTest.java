@@ -55,6 +55,7 @@ final class DatabaseOrderTest {
     private SqliteFolder.Connection withUnsentRow(String path) throws Exception {
         SqliteFolder.Connection program = folder.open(path).run("create table t(x); insert into t values ('a')");
         solo.awaitSettled();
+        solo.pass(Duration.ofMillis(1500));
         return program.run("insert into t values ('b')");
     }
 
@@ -102,6 +103,21 @@ final class DatabaseOrderTest {
         assertThat(folder.committedRows(database)).isEqualTo("a b");
         assertThat(solo.entry(directory + "/song").changed().logIndex())
                 .isEqualTo(solo.entry(database).revision().logIndex());
+    }
+
+    @Test
+    void imageInTheMiddleOfSeveralRenamesIsFollowedByAnother() throws Exception {
+        folder.save("music/track", "sound");
+        SqliteFolder.Connection program =
+                folder.open("music/library.db").run("create table t(x); insert into t values ('a')");
+        solo.awaitSettled();
+
+        folder.rename("music/track", "music/song");
+        program.run("insert into t values ('b')");
+        solo.pass(Duration.ofSeconds(2));
+
+        assertThat(folder.isCommitted("music/song")).isTrue();
+        assertThat(folder.committedRows("music/library.db")).isEqualTo("a b");
     }
 
     @Test

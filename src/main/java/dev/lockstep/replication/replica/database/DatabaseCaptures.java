@@ -36,6 +36,9 @@ final class DatabaseCaptures {
     /// After a failed capture, a database that has been unchanged for this long is tried regardless of the budget.
     private static final long QUIET_NANOS = 2_000_000_000;
 
+    /// After this long without a write, a program has probably finished a series of related changes.
+    private static final long PAUSE_NANOS = 300_000_000;
+
     private static final int WORKERS_MAX = 4;
 
     private final ObservedFolder folder;
@@ -181,8 +184,7 @@ final class DatabaseCaptures {
         long restNanos = budget.restNanos(one.file, !stamps.equals(one.capturedStamps), clock.getAsLong());
         CaptureFailures.Failure failure = one.failures.last().orElse(null);
         if (failure != null) {
-            boolean hasCalmedDown = !stamps.equals(failure.stamps())
-                    && stamps.all().allMatch(stamp -> proof.isOlderThan(stamp, proof.nowNanos() - QUIET_NANOS));
+            boolean hasCalmedDown = !stamps.equals(failure.stamps()) && isUnchangedFor(stamps, QUIET_NANOS);
             return one.failures.isStuck() && failure.wasCostly() && !hasCalmedDown
                     ? Math.min(restNanos, POLL_NANOS)
                     : 0;
@@ -191,7 +193,17 @@ final class DatabaseCaptures {
             return 0;
         }
         // An image that is still on its way is not replaced, because none would ever arrive over a slow link.
-        return live.isOnItsWay(one) ? POLL_NANOS : restNanos;
+        if (live.isOnItsWay(one)) {
+            return POLL_NANOS;
+        }
+        if (one.progress.needsFollowUp() && !stamps.equals(one.capturedStamps)) {
+            return isUnchangedFor(stamps, PAUSE_NANOS) ? 0 : Math.min(restNanos, PAUSE_NANOS);
+        }
+        return restNanos;
+    }
+
+    private boolean isUnchangedFor(DatabaseFiles.Stamps stamps, long nanos) {
+        return stamps.all().allMatch(stamp -> proof.isOlderThan(stamp, proof.nowNanos() - nanos));
     }
 
     /// The state at the start of a capture.
@@ -257,7 +269,8 @@ final class DatabaseCaptures {
         one.outdatedSinceNanos = begun.nanos();
         one.satisfied = Math.max(one.satisfied, begun.demanded());
         one.failures.clear();
-        one.progress.captured(begun.moment(), begun.nanos(), image.source().isAfterTransaction());
+        one.progress.captured(
+                begun.moment(), begun.nanos(), clock.getAsLong(), image.source().isAfterTransaction());
         live.store(one, kind -> kind.updating(Optional.empty()));
     }
 

@@ -43,6 +43,11 @@ final class DatabaseOrder {
     /// The number of times that new files may demand an image, until the database has been at rest.
     private static final int MARKERS_MAX = 8;
 
+    /// A program renames a file within this time before or after the transaction that records it.
+    private static final long RELATED_NANOS = 1_000_000_000;
+    /// The number of images in a row that ignore the budget because their predecessor was doubtful.
+    private static final int FOLLOW_UPS_MAX = 2;
+
     private static final Name VOLUMES = Name.of("volumes");
 
     private final FolderTrees trees;
@@ -75,6 +80,12 @@ final class DatabaseOrder {
         private long captured;
 
         private long capturedNanos;
+        private long captureEndNanos;
+        /// Whether a rename or deletion was so close to the latest capture that its transaction may be on the other
+        /// side of the image.
+        private boolean isDoubtful;
+
+        private int followUps;
 
         private int closes;
         private int markers;
@@ -86,10 +97,23 @@ final class DatabaseOrder {
             this.isNew = isNew;
         }
 
-        void captured(long moment, long begunNanos, boolean isAfterTransaction) {
+        void captured(long moment, long begunNanos, long endNanos, boolean isAfterTransaction) {
+            followUps = needsFollowUp() ? followUps + 1 : 0;
+            isDoubtful = false;
+            captureEndNanos = endNanos;
+
             captured = moment;
             capturedNanos = begunNanos;
             image = isAfterTransaction ? moment : image;
+        }
+
+        /// Returns whether the next image is due as soon as the database pauses.
+        boolean needsFollowUp() {
+            return isDoubtful && followUps < FOLLOW_UPS_MAX;
+        }
+
+        private boolean isNearCapture(long nanos) {
+            return captured > 0 && capturedNanos - nanos < RELATED_NANOS && nanos - captureEndNanos < RELATED_NANOS;
         }
 
         void closed() {
@@ -282,6 +306,10 @@ final class DatabaseOrder {
             if (stateOf(one) == State.REPLACED) {
                 holdBriefly(change);
                 return;
+            }
+            if (!one.progress.isDoubtful && one.progress.isNearCapture(since.nanos())) {
+                one.progress.isDoubtful = true;
+                live.schedule(one, 0);
             }
             if (one.progress.sent >= since.moment() || isOverdue(one, since)) {
                 return;

@@ -317,13 +317,13 @@ public final class SqliteDatabases implements Handling, LiveFiles {
         return false;
     }
 
-    /// SQLite flushes each transaction, even if this node has not recognized the database yet. A file that this node
-    /// has written does not qualify, because its mtime differs from its ctime. Thread-safe.
+    /// SQLite flushes each transaction, even if this node has not recognized the database yet. A file that was renamed
+    /// afterwards may be a copy, so it has to be complete. Thread-safe.
     @Override
     public boolean hasFlushed(RelativePath path, Stamp stamp) {
-        return stamp.mtimeNanos() == stamp.ctimeNanos()
-                && DatabaseFiles.isPossibleSize(stamp.sizeBytes())
-                && Io.orElse(recognition.filesAt(path)::exists, false);
+        DatabaseFiles files = recognition.filesAt(path);
+        return DatabaseFiles.isPossibleSize(stamp.sizeBytes())
+                && Io.orElse(stamp.mtimeNanos() == stamp.ctimeNanos() ? files::exists : files::isComplete, false);
     }
 
     // --- status ---

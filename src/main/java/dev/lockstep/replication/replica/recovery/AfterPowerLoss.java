@@ -316,7 +316,17 @@ public final class AfterPowerLoss {
                 ? !isCommitted && !isMerged(file)
                 : revision.isEmpty()
                         && item.stamp().sizeBytes() > 0
-                        && (waiting.hasRewritten(item, base) || kinds.hasFlushed(file.path(), item.stamp()));
+                        && (waiting.hasRewritten(item, base) || isFlushedByProgram(file, base));
+    }
+
+    /// A file that this node has written has the mtime of a revision, which differs from its ctime.
+    private boolean isFlushedByProgram(Doubtful file, IndexRecord base) {
+        Stamp stamp = file.item().stamp();
+        return kinds.hasFlushed(file.path(), stamp)
+                && (stamp.mtimeNanos() == stamp.ctimeNanos()
+                        || revisions(base.id(), file.path(), stamp).stream()
+                                .flatMap(one -> one.state().stream())
+                                .noneMatch(state -> state.attributes().mtimeNanos() == stamp.mtimeNanos()));
     }
 
     /// Corrects the index records of the changed files, so that reconciliation reverts the damage and proposes
