@@ -86,6 +86,8 @@ export class RecordedNode {
     forgotten = false;
     /** The number of upcoming plan requests that fail with 409, as if another user were planning a rewind. */
     busy = 0;
+    /** The databases that a rewind delivers in an older state. */
+    olderImages = [];
     /** The response of `/v1/state`, which is the same for every path. */
     servers = [];
     /** The number of files in the latest deletion. */
@@ -270,6 +272,6 @@ export class RecordedNode {
         response.write('{"done":400,"of":1714}\n{"done":1400,');
         response.write('"of":1714}\n');
         const left = isWhole ? [{ path: 'site/new.html', reason: 'changed meanwhile' }] : [];
-        response.end(`${JSON.stringify({ done: 1714 - left.length, of: 1714, left, undo: 184240 })}\n`);
+        response.end(`${JSON.stringify({ done: 1714 - left.length, of: 1714, left, undo: 184240, olderImages: this.olderImages })}\n`);
     }
 }

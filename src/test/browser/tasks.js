@@ -236,6 +236,16 @@ async function returning() {
         await close(page);
     });
 
+    await test('a restore says that a database is older than requested', async () => {
+        node.olderImages = [{ path: 'team/old/app.db', time: '2026-12-01T10:00:00Z', node: 'web2', isSubstitute: true }];
+        const page = await open('history');
+        await page.locator('.deletions button').nth(1).click();
+        await page.getByRole('dialog').getByText('team/old/app.db is no longer available for that time').waitFor();
+        node.olderImages = [];
+        orders('POST /v1/rewind/team/old {"to":"deletion","now":184220,"plan":false}');
+        await close(page);
+    });
+
     await test('a deleted directory is listed as one row and is restored completely', async () => {
         const page = await open('history');
         const buttons = page.locator('.deletions button');

@@ -37,24 +37,6 @@ dialog.addEventListener('click', event => {
 
 export const closeButton = html`<button @click=${close}>Close</button>`;
 
-/** Says that a database is delivered in an older state than was selected. */
-export const olderImage = ({ path, time, node, isSubstitute }) =>
-    html`<p class="why-not">
-        The database ${path} ${isSubstitute ? 'is no longer available for that time' : 'was not copied at exactly that time'}.
-        You get its older state of ${new Date(time).toLocaleString()} from ${node}, without any later transactions.
-    </p>`;
-
-/** Opens a dialog if the list of older images has any. */
-export function warnOfOlderImages(images) {
-    if (images?.length)
-        open(
-            () =>
-                html`<h2 id="dialog-title">Older than requested</h2>
-                    ${images.map(olderImage)}
-                    <p class="acts">${closeButton}</p>`,
-        );
-}
-
 /** Asks for confirmation before an action. */
 export const confirm = (question, text, answer, then) =>
     open(

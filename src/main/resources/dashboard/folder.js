@@ -1,6 +1,5 @@
 // Reads and changes the files of the folder.
 import { ask, get, post, Refused, send } from './api.js';
-import { warnOfOlderImages } from './dialog.js';
 import { address } from './format.js';
 import { isStreamed, kindOf } from './kinds.js';
 import { changedHere, state } from './state.js';
@@ -128,16 +127,11 @@ export async function rewind(path, wish, onDone = () => {}, query = null) {
     if (last.error || !last.undo)
         throw new Refused(0, last.error ?? 'The rewind was interrupted. Check the files and try again.');
     changedHere(path);
-    warnOfOlderImages(last.olderImages);
+    if (last.olderImages?.length) (await import('./images.js')).warn(last.olderImages);
     return { done: last.done, of: last.of, left: last.left, olderImages: last.olderImages, back: { to: String(last.undo), now: await logIndex(), keepNew: false } };
 }
 
-/** Warns if the download of a file at an earlier time delivers an older image of a database. */
-export async function checkImage(path, at) {
-    const header = (await ask(download(path, null, at), { method: 'HEAD' })).headers.get('Lockstep-Older-Image');
-    const [time, node, substitute] = header?.split(' ') ?? [];
-    warnOfOlderImages(header && [{ path, time, node, isSubstitute: !!substitute }]);
-}
+export const checkImage = async (path, at) => (await import('./images.js')).check(path, download(path, null, at));
 
 /** Restores the previous revision, or deletes the file if it had none. */
 export const undo = (path, before, current) => (before ? restore(path, before, current) : remove(path, current));

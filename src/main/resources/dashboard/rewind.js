@@ -2,10 +2,11 @@
 import { html, nothing } from './lit-html.js';
 import { count, day, link, many, minute, moment, versionsLink } from './format.js';
 import { crumbs, name, whyNot } from './parts.js';
-import { attempt, closeButton, confirm, drawDialog, olderImage, open as openDialog, say, sentence } from './dialog.js';
+import { attempt, closeButton, confirm, drawDialog, open as openDialog, say, sentence } from './dialog.js';
 import { calmly, draw, hasMajority, mayChange, now, state } from './state.js';
 import { deletions, during } from './deleted.js';
 import { get, post } from './api.js';
+import { olderImage } from './images.js';
 import { RANGES, timeline } from './timeline.js';
 import * as folder from './folder.js';
 
