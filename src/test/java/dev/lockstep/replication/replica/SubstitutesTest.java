@@ -4,7 +4,6 @@ import static dev.lockstep.replication.replica.OwnedFolder.SUBSTITUTE;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Instant;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Entry;
@@ -16,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
