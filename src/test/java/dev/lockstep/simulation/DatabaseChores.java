@@ -4,6 +4,8 @@ import static dev.lockstep.simulation.DatabaseOracle.at;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.replication.replica.ReplicaStatus;
+import dev.lockstep.base.model.Name;
 import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
@@ -67,6 +69,8 @@ final class DatabaseChores {
     private final BitSet discarded = new BitSet();
     /// The transactions that any committed image has had.
     private final BitSet committed = new BitSet();
+    /// The transactions whose rename was released with a finding.
+    private final BitSet released = new BitSet();
 
     private final Map<Integer, BitSet> ignored = new TreeMap<>();
     private final List<Mark> marks = new ArrayList<>();
@@ -268,22 +272,40 @@ final class DatabaseChores {
         }
         images.put(catalog.appliedIndex(), now);
         for (Entry entry : entries) {
-            String name = entry.name().toString();
-            int transaction = name.matches(TRACK + "\\d+") ? Integer.parseInt(name.substring(TRACK.length())) : 0;
+            int transaction = transactionOf(entry.name());
             boolean isRenamed = !entry.changed().equals(entry.revision());
             if (transaction > 0
                     && isRenamed
                     && !committed.get(transaction)
                     && !discarded.get(transaction)
-                    && !mayRelease()) {
-                simulation.violation(name + " is committed before its transaction, at " + catalog.appliedIndex());
+                    && !released.get(transaction)) {
+                simulation.violation(entry.name() + " is committed before its transaction, at " + catalog.appliedIndex());
             }
         }
     }
 
-    /// A full disk makes captures fail, and that releases the changes that wait for them.
-    private boolean mayRelease() {
-        return simulation.operators().filter(Operators::hasFilled).isPresent();
+    /// A rename may overtake its transaction if the node reports that it cannot replicate the database. The node is
+    /// asked when it proposes the rename, and may die before it answers.
+    void proposed(SimulatedMachine machine, Change.Move move) {
+        int transaction = transactionOf(move.relocations().getFirst().to().name());
+        SimulatedProcess process = machine.process();
+        if (process == null || transaction == 0 || committed.get(transaction) || released.get(transaction)) {
+            return;
+        }
+        released.set(transaction);
+        var _ = process.replica().status().thenAccept(status -> released.set(transaction, reportsDatabase(status)));
+    }
+
+    private static boolean reportsDatabase(ReplicaStatus status) {
+        return Stream.of(status.changing(), status.unreadable(), status.noRoom())
+                .flatMap(List::stream)
+                .anyMatch(problem -> DatabaseOracle.isDatabase(problem.path()));
+    }
+
+    /// Returns the transaction that a name records, or 0.
+    private static int transactionOf(Name track) {
+        String name = track.toString();
+        return name.matches(TRACK + "\\d+") ? Integer.parseInt(name.substring(TRACK.length())) : 0;
     }
 
     // --- named moments ---

@@ -240,6 +240,9 @@ final class DatabaseOracle {
 
     /// An empty file beside an empty one has nothing of SQLite's, and is replicated whatever its name is.
     void proposed(SimulatedMachine machine, Change change) {
+        if (change.first() instanceof Change.Move move) {
+            chores.proposed(machine, move);
+        }
         if (bytes(machine, PLAIN_LIST).length > 0
                 || !(change.first() instanceof Change.Put put && put.content() instanceof Content.File file)) {
             return;

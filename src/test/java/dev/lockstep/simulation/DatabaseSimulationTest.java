@@ -52,7 +52,17 @@ final class DatabaseSimulationTest {
         "204, a rename waits for the edition that has replaced a database",
         "225, a rename waits for that edition while it is being scanned",
         "389, the empty log of an empty database is not replicated",
-        "447, that edition precedes the rename and survives a power loss"
+        "447, that edition precedes the rename and survives a power loss",
+        "810521, a renamed database does not wait for the file that waits for its image",
+        "811185, nor for several such files",
+        "810570, a database continues the empty file whose record a power loss has destroyed",
+        "810665, a database that was linked after a power loss keeps its base",
+        "811697, so does one that was replaced",
+        "811586, the proposal of a closed database survives a power loss",
+        "811893, so does that of a new edition",
+        "811494, a database that one server writes has no conflict after a power loss",
+        "811861, a plain file is durable before it gets an image in place",
+        "812083, a database that was renamed over another one is recognized at once"
     })
     void choresThatOnceFailed(long seed, String rule) throws IOException, InterruptedException {
         assertThat(Soak.run(seed, 1, DatabaseChores::script)).as(rule).isEmpty();

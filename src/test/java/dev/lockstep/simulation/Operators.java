@@ -140,10 +140,6 @@ final class Operators {
         return script.with(lines);
     }
 
-    boolean hasFilled() {
-        return hasFilled;
-    }
-
     void give(Happening.Order order) {
         switch (order) {
             case Happening.Syncs(int machine) -> sync(simulation.machine(machine));

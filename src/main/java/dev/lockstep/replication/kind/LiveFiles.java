@@ -27,6 +27,9 @@ public interface LiveFiles {
     /// @return whether the event needs no further handling
     boolean take(RelativePath path, Hint.Cause cause);
 
+    /// Reports that another file of the folder was renamed to the path.
+    void replaced(RelativePath path);
+
     /// Passes on the paths that are due for a scan.
     void takeDue(Consumer<RelativePath> scan);
 

@@ -191,6 +191,7 @@ public final class Scans {
                 }
             }
             case Hint.Moved(RelativePath from, RelativePath to) -> {
+                kinds().live().replaced(to);
                 replacements.movedAway(from, clock.getAsLong());
                 boolean _ = walk.takeMade(from);
                 order.movedTo(from, to, ++lastSequence);

@@ -152,24 +152,32 @@ final class DatabaseSteps {
         }
     }
 
-    /// Prepares for a staged file that is about to get its name. An image is made durable together with its index
-    /// record, because a program may add transactions to it at once. It is a database from the start if it is in
-    /// use.
+    /// Prepares for a staged file that is about to get its name. A file with SQLite's header is made durable together
+    /// with its index record, because a program may add transactions to it at once. An image is a database from the
+    /// start if it is in use.
     IndexRecord arriving(Entry entry, IndexRecord record, Location staged, RelativePath to) throws IOException {
-        Provenance image = imageOf(entry, to).orElse(null);
-        if (image == null) {
+        Optional<Provenance> image = imageOf(entry, to);
+        if (image.isEmpty() && !hasHeader(entry, staged, to)) {
             return record;
         }
         try (FileHandle file = staged.root().openRead(staged.path())) {
             file.fsync();
         }
-        IndexRecord arriving = image.isUnfinished() ? record.of(FileKind.Database.NEW) : record;
+        boolean isInUse = image.filter(Provenance::isUnfinished).isPresent();
+        IndexRecord arriving = isInUse ? record.of(FileKind.Database.NEW) : record;
         trees.index().put(arriving);
         trees.index().sync();
-        if (image.isUnfinished()) {
+        if (isInUse) {
             live.demand(live.at(to, record.stamp()), LiveDatabases.SETTLE_NANOS + LiveDatabases.RETRY_NANOS);
         }
         return arriving;
+    }
+
+    private boolean hasHeader(Entry entry, Location staged, RelativePath to) throws IOException {
+        return DatabaseFiles.mayBeDatabase(entry.content())
+                && !entry.isConflictCopy()
+                && parts.recognition().isEnabled(to)
+                && new DatabaseFiles(staged.root(), staged.path()).exists();
     }
 
     /// Returns how the entry's version was written, if it is the image of a database that programs use at this path.
@@ -324,6 +332,12 @@ final class DatabaseSteps {
                     ? new StepResult.Refused(
                             files.path(), "the changes to this database on this server cannot be copied")
                     : new StepResult.Pending();
+        }
+        if (one == null && !isIdle) {
+            // The recovery from a power loss trusts the content of a database, but this plain file may not be durable yet.
+            try (FileHandle file = stores.root().openRead(files.path())) {
+                file.fsync();
+            }
         }
         ExclusiveDatabase database = isIdle ? null : ExclusiveDatabase.tryOpen(files, stamps);
         if (database == null) {

@@ -123,6 +123,11 @@ public final class SqliteDatabases implements Handling, LiveFiles {
     }
 
     @Override
+    public void replaced(RelativePath path) {
+        live.left(path);
+    }
+
+    @Override
     public void takeDue(Consumer<RelativePath> scan) {
         live.takeDue(scan);
         steps.readers().pollIfDue();

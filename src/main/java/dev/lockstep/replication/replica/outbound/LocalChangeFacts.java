@@ -268,8 +268,9 @@ public final class LocalChangeFacts {
             }
             ClosedFile file = closed.get(item.inode());
             boolean isRenamed = record != null && !record.diskName().equals(item.diskName());
-            if (!isRenamed && !scans.kinds().of(item.kind()).isOrdered()) {
-                return ChangeKind.OPEN_FILE;
+            if (!scans.kinds().of(item.kind()).isOrdered() && !(isRenamed && isOrdered)) {
+                // Earlier files may be waiting for the content that the rename carries.
+                return isRenamed ? ChangeKind.OTHER : ChangeKind.OPEN_FILE;
             }
             if (file != null
                     && file.isWrittenInParts()

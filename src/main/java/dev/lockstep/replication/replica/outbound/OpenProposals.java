@@ -83,7 +83,7 @@ public final class OpenProposals implements TurnTaker {
                 trees.catalog(), trees.index().conflicts(), deletion -> request(deletion, Requested.byNobody()));
         this.undecided = new UndecidedChanges(trees, scans, times, records);
         this.queued = new QueuedChanges(undecided);
-        this.sent = new SentProposals(trees, proposer, contents, queued, undecided, times);
+        this.sent = new SentProposals(trees, proposer, contents, queued, undecided, times, scans.kinds());
         this.earlier = new EarlierProposals(node, trees, records, agreed -> undecided.changed(agreed, true));
     }
 

@@ -1,5 +1,8 @@
 package dev.lockstep.replication.replica.outbound;
 
+import java.util.Optional;
+import dev.lockstep.base.model.Change;
+import dev.lockstep.replication.kind.FileKinds;
 import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Digest;
@@ -29,6 +32,7 @@ final class SentProposals {
     private final QueuedChanges queued;
     private final UndecidedChanges undecided;
     private final StageTimes times;
+    private final FileKinds kinds;
     private final Map<OperationId, Sent> sent = new LinkedHashMap<>();
 
     /// @param nanos the time at which the proposal was first sent
@@ -40,7 +44,9 @@ final class SentProposals {
             ProposedContents contents,
             QueuedChanges queued,
             UndecidedChanges undecided,
-            StageTimes times) {
+            StageTimes times,
+            FileKinds kinds) {
+        this.kinds = kinds;
         this.trees = trees;
         this.proposer = proposer;
         this.contents = contents;
@@ -105,7 +111,7 @@ final class SentProposals {
         trees.index()
                 .propose(new ProposalRecord(
                         receipt, batch.stream().map(Outcomes::part).toList()));
-        if (!batch.stream().allMatch(Step.ProposedChange::isContentInFile)) {
+        if (batch.stream().anyMatch(this::isFlushedByPrograms)) {
             // If a power loss made this node forget such a content, the file's next one would conflict with it.
             trees.index().sync();
         }
@@ -113,6 +119,14 @@ final class SentProposals {
         trees.catalog().sent().add(operation, sentContents);
         FailPoint.PROPOSING_RECORDED.pass();
         proposer.propose(receipt, command);
+    }
+
+    private boolean isFlushedByPrograms(Step.ProposedChange proposed) {
+        return !proposed.isContentInFile()
+                || proposed.agreed().stream()
+                        .filter(_ -> proposed.change() instanceof Change.Put)
+                        .anyMatch(file -> Optional.ofNullable(trees.locations().path(file.diskName()))
+ .filter(path -> kinds.hasFlushed(path, file.stamp())).isPresent());
     }
 
     private void sendLess(List<Step.ProposedChange> batch) {

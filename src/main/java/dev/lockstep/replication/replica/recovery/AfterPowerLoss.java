@@ -365,8 +365,32 @@ public final class AfterPowerLoss {
             } else if (item != null && isDoubtful(item)) {
                 settle(item, record);
             }
+            if (item != null && item.content() instanceof Content.File && base(item) == null && isEdit(item)) {
+                continueEmptyFile(item);
+            }
         }
         hasSettledOnce = true;
+    }
+
+    /// Makes a file without an index record an edit of the empty file that this node has committed at its path since the
+    /// last checkpoint. The power loss has destroyed the record, and the file would conflict with its own beginning.
+    private void continueEmptyFile(Item item) {
+        RelativePath path = locations.path(item.diskName());
+        Entry entry = path == null ? null : catalog.find(path).orElse(null);
+        if (path != null
+                && entry != null
+                && entry.content() instanceof Content.File content
+                && content.sizeBytes() == 0
+                && entry.revision().logIndex() > loss.syncedIndex()
+                && index.main(entry.id()) == null
+                && catalog.read(view -> view.history(path, 1)).stream()
+                        .anyMatch(one -> one.by().node().equals(cluster.node()))) {
+            index.put(item.record(entry.id(), entry.revision(), false)
+                    .holding(content, entry.revision())
+                    .with(entry.attributes())
+                    .seen(item.stamp().withoutCtime(), false));
+            observation.refresh(item.inode());
+        }
     }
 
     boolean isReading() {
@@ -588,7 +612,9 @@ public final class AfterPowerLoss {
 
     private boolean isEdit(Item item) {
         Diagnosis diagnosis = diagnoses.get(item);
-        return diagnosis == null ? item.stamp().ctimeNanos() > loss.beforeNanos() : diagnosis.fate() == Fate.EDIT;
+        return diagnosis == null
+                ? item.stamp().ctimeNanos() > loss.beforeNanos() || !kinds.of(item.kind()).isDamagedByPowerLoss()
+                : diagnosis.fate() == Fate.EDIT;
     }
 
     /// Returns whether the nearest existing ancestor of a missing file was changed between the last checkpoint
