@@ -4,8 +4,6 @@ import static dev.lockstep.simulation.DatabaseOracle.at;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.replication.replica.ReplicaStatus;
-import dev.lockstep.base.model.Name;
 import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
@@ -13,6 +11,7 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.EntryPath;
+import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.content.ContentCheck;
@@ -21,6 +20,7 @@ import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.disk.ignore.IgnoreRules;
 import dev.lockstep.disk.index.MemoryIndexStore;
 import dev.lockstep.disk.index.Workspace;
+import dev.lockstep.replication.replica.ReplicaStatus;
 import dev.lockstep.simulation.Script.Happening;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -279,7 +279,8 @@ final class DatabaseChores {
                     && !committed.get(transaction)
                     && !discarded.get(transaction)
                     && !released.get(transaction)) {
-                simulation.violation(entry.name() + " is committed before its transaction, at " + catalog.appliedIndex());
+                simulation.violation(
+                        entry.name() + " is committed before its transaction, at " + catalog.appliedIndex());
             }
         }
     }

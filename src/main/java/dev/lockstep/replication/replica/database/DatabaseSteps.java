@@ -334,7 +334,8 @@ final class DatabaseSteps {
                     : new StepResult.Pending();
         }
         if (one == null && !isIdle) {
-            // The recovery from a power loss trusts the content of a database, but this plain file may not be durable yet.
+            // The recovery from a power loss trusts the content of a database, but this plain file may not be
+            // durable yet.
             try (FileHandle file = stores.root().openRead(files.path())) {
                 file.fsync();
             }

@@ -309,7 +309,8 @@ public final class LocalChangeFacts {
                 return Optional.of(HoldReason.UNDECIDED);
             }
             boolean isRenamed = record != null && !record.diskName().equals(item.diskName());
-            if (change.kind() == ChangeKind.OTHER
+            if ((change.kind() == ChangeKind.OTHER
+                            && scans.kinds().of(item.kind()).isOrdered())
                     || (record != null && isRenamed && (item.hasContentOf(record) || isEndless(change, item)))) {
                 withoutContent.add(item.inode());
             }

@@ -1,15 +1,14 @@
 package dev.lockstep.replication.replica.outbound;
 
-import java.util.Optional;
-import dev.lockstep.base.model.Change;
-import dev.lockstep.replication.kind.FileKinds;
 import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.Receipt;
 import dev.lockstep.disk.index.ProposalRecord;
+import dev.lockstep.replication.kind.FileKinds;
 import dev.lockstep.replication.propose.Proposer;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.replica.core.FolderTrees;
@@ -19,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
 
@@ -126,7 +126,8 @@ final class SentProposals {
                 || proposed.agreed().stream()
                         .filter(_ -> proposed.change() instanceof Change.Put)
                         .anyMatch(file -> Optional.ofNullable(trees.locations().path(file.diskName()))
- .filter(path -> kinds.hasFlushed(path, file.stamp())).isPresent());
+                                .filter(path -> kinds.hasFlushed(path, file.stamp()))
+                                .isPresent());
     }
 
     private void sendLess(List<Step.ProposedChange> batch) {

@@ -372,8 +372,9 @@ public final class AfterPowerLoss {
         hasSettledOnce = true;
     }
 
-    /// Makes a file without an index record an edit of the empty file that this node has committed at its path since the
-    /// last checkpoint. The power loss has destroyed the record, and the file would conflict with its own beginning.
+    /// Makes a file without an index record an edit of the empty file that this node has committed at its path
+    /// since the last checkpoint. The power loss has destroyed the record, and the file would conflict with its own
+    /// beginning.
     private void continueEmptyFile(Item item) {
         RelativePath path = locations.path(item.diskName());
         Entry entry = path == null ? null : catalog.find(path).orElse(null);
@@ -613,7 +614,8 @@ public final class AfterPowerLoss {
     private boolean isEdit(Item item) {
         Diagnosis diagnosis = diagnoses.get(item);
         return diagnosis == null
-                ? item.stamp().ctimeNanos() > loss.beforeNanos() || !kinds.of(item.kind()).isDamagedByPowerLoss()
+                ? item.stamp().ctimeNanos() > loss.beforeNanos()
+                        || !kinds.of(item.kind()).isDamagedByPowerLoss()
                 : diagnosis.fate() == Fate.EDIT;
     }
 
