@@ -390,6 +390,16 @@ final class VerdictTest {
     }
 
     @Test
+    void smallDiskThatTakesNoLargeFileIsReported() {
+        well("web1", "web2");
+        member(
+                "studio",
+                Speed.NONE,
+                report -> report.setDiskBytes(1_000_000_000).setFreeBytes(55_000_000));
+        assertThat(verdict().title()).isEqualTo("The disk of studio is nearly full.");
+    }
+
+    @Test
     void nearlyFullDiskIsReported() {
         well("web1", "web2");
         member("studio", Speed.NONE, report -> report.setDiskBytes(500_000_000).setFreeBytes(20_000_000));

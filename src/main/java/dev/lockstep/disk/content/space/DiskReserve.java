@@ -176,7 +176,7 @@ public final class DiskReserve {
         return held.get() * size.pieceBytes();
     }
 
-    /// Returns whether the reserve was needed, and the disk has had little free space ever since.
+    /// Returns whether the disk has been full, and has had little free space ever since.
     public boolean isShort() {
         return isShort;
     }
@@ -192,6 +192,10 @@ public final class DiskReserve {
         long releasableBytes = Math.max(0, held.get() - size.kept()) * size.pieceBytes();
         // A snapshot that cannot fit must not use up the reserve.
         long wanted = bytes + margin / 2 <= free.writableBytes() + releasableBytes ? bytes : 0;
+        if (free.availableBytes() < margin / 2) {
+            // Pruning may free the margin before a piece is released, but the history has then paid for the full disk.
+            markShort();
+        }
         if (!wasFalling && !hasFallen(free)) {
             release(
                     lackingPieces(wanted + margin - free.availableBytes(), MARGIN_INODES - free.usableInodes()),

@@ -126,10 +126,10 @@ public record NodeStatus(
         peers = List.copyOf(peers);
     }
 
-    /// Returns whether a disk is nearly full. The threshold for its free space is 1 GiB or 5 % of its size,
-    /// whichever is smaller.
+    /// Returns whether a disk is nearly full. The threshold for its free space is 1 GiB or a sixteenth of its size,
+    /// whichever is smaller. With less, a small disk takes no further large file.
     public static boolean isNearlyFull(long diskBytes, long freeBytes) {
-        return diskBytes > 0 && freeBytes < Math.min(1L << 30, diskBytes / 20);
+        return diskBytes > 0 && freeBytes < Math.min(1L << 30, diskBytes / 16);
     }
 
     /// See [DatabaseReport].

@@ -124,6 +124,19 @@ final class DiskReserveTest {
     }
 
     @Test
+    void fullDiskIsReportedEvenIfPruningFreesSpaceBeforeAPieceIsReleased() throws IOException {
+        DiskReserve reserve = addFolder();
+        fill();
+        reserve.tend();
+
+        otherBytes -= 50 * MIB;
+        reserve.tend();
+
+        assertThat(heldBytes()).isEqualTo(RESERVE_BYTES);
+        assertThat(reserve.isShort()).isTrue();
+    }
+
+    @Test
     void logGetsSpaceOnceTheDiskIsFull() throws IOException {
         DiskReserve reserve = addFolder();
         assertThat(heldBytes()).isEqualTo(RESERVE_BYTES);
