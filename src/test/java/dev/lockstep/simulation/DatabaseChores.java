@@ -8,10 +8,12 @@ import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.EntryPath;
 import dev.lockstep.base.model.Name;
+import dev.lockstep.base.model.Outcome;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.content.ContentCheck;
@@ -75,6 +77,9 @@ final class DatabaseChores {
     private final Map<Integer, BitSet> ignored = new TreeMap<>();
     private final List<Mark> marks = new ArrayList<>();
     private final Map<Long, Map<RelativePath, Content>> images = new TreeMap<>();
+
+    /// The image of the latest rewind, until the next transaction.
+    private Optional<Digest> rewoundTo = Optional.empty();
 
     /// @param confirmed the transactions that the marking server had confirmed before
     private record Mark(long logIndex, BitSet confirmed) {}
@@ -239,7 +244,7 @@ final class DatabaseChores {
         byte[] before = oracle.found(machine, name);
         int transaction = oracle.nextTransaction();
         byte[] next = oracle.model().next(before, transaction, random);
-        oracle.committed(machine, before, next, transaction);
+        oracle.committed(machine, name, before, next, transaction);
         SimulatedDisk.Dentry file = opened(machine, NEXT);
         machine.disk().setBytes(file, next);
         machine.disk().durable().sync(file.inode);
@@ -402,9 +407,27 @@ final class DatabaseChores {
                 // The outcome is lost if the node dies, although the rewind may take effect.
                 discarded.or(oracle.transactionsIn(((Content.File) now.content()).digest()));
                 simulation.tell(machine, "rewinds to", mark.logIndex());
-                var _ = process.replica().propose(List.of(name), put, inline, "");
+                rewoundTo = Optional.of(image.digest());
+                var _ = process.replica()
+                        .propose(List.of(name), put, inline, "")
+                        .thenAccept(outcome -> {
+                            if (outcome.filter(Outcome.Accepted.class::isInstance)
+                                    .isEmpty()) {
+                                rewoundTo = Optional.empty();
+                            }
+                        });
             });
         }));
+    }
+
+    /// Returns whether a transaction on this state has not seen the latest rewind. The two are then simultaneous
+    /// changes, even if the same server has made both.
+    boolean racesWithRewind(byte[] state) {
+        boolean isRace = rewoundTo
+                .filter(image -> !image.equals(Digest.of(Bytes.wrap(state))))
+                .isPresent();
+        rewoundTo = Optional.empty();
+        return isRace;
     }
 
     private static Optional<Bytes> read(SimulatedProcess process, Content.File image) {

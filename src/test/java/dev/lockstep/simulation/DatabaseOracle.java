@@ -32,6 +32,8 @@ final class DatabaseOracle {
     static final RelativePath PLAIN_LIST = RelativePath.of(".lockstepplain");
 
     private static final long MILLI_NANOS = 1_000_000;
+    /// Stands for a rewind among the numbers of the writing machines.
+    private static final int REWIND = 0;
 
     private final Simulation simulation;
     private final RandomGenerator random;
@@ -185,7 +187,10 @@ final class DatabaseOracle {
                                 Digest.of(Bytes.wrap(recovered(machine, path))).equals(state));
     }
 
-    void committed(SimulatedMachine machine, byte[] before, byte[] after, int transaction) {
+    void committed(SimulatedMachine machine, RelativePath database, byte[] before, byte[] after, int transaction) {
+        if (!database.equals(DatabaseChores.IGNORED) && chores.racesWithRewind(before)) {
+            writers.add(REWIND);
+        }
         BitSet all = transactionsIn(before);
         all.set(transaction);
         had.add(Map.entry(machine.number(), Digest.of(Bytes.wrap(after))));

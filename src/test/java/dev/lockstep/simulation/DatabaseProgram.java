@@ -234,7 +234,7 @@ final class DatabaseProgram {
     }
 
     private void committed(byte[] next, int number) {
-        oracle.committed(machine, image, next, number);
+        oracle.committed(machine, names.main(), image, next, number);
         image = next;
     }
 

@@ -55,6 +55,7 @@ final class DatabaseSimulationTest {
         "447, that edition precedes the rename and survives a power loss",
         "810521, a renamed database does not wait for the file that waits for its image",
         "811185, nor for several such files",
+        "832772, a transaction that races with a rewind is kept",
         "820881, a renamed database waits until a majority has its large image",
         "810570, a database continues the empty file whose record a power loss has destroyed",
         "810665, a database that was linked after a power loss keeps its base",
