@@ -159,6 +159,12 @@ final class ProposalSteps {
     /// @param isPartial whether more files are missing than the plan has compared
     /// @param held the files whose rename or deletion has to wait; see [Reconciler.Scope]
     List<Step> steps(boolean isPartial, Set<Inode> held) {
+        Optional<IndexRecord> successor = moved.values().stream()
+                .filter(one -> isPartial && trees.disk().isComplete() && replacesDeletedDirectory(one, held))
+                .findFirst();
+        if (successor.isPresent()) {
+            return trees.undecided().isEmpty() ? exchangeAlone(successor.get()) : List.of();
+        }
         leaveOut(held, isPartial || trees.disk().areNamesDue());
         deleted.removeIf(this::isInReplacedDirectory);
         moved.keySet().forEach(id -> left.addAll(trees.above(from(id))));
@@ -173,7 +179,7 @@ final class ProposalSteps {
                 create(steps);
                 steps.addAll(edited);
             }
-            // The files of a small tree wait for their directory, so that other nodes can remove the tree at once.
+            // The files of a small tree wait for their directory, so that one commit deletes the tree.
             deleted.stream()
                     .filter(one -> isLarge || goneAbove(one).findAny().isEmpty())
                     .filter(one -> isIndependent(one, isPartial))
@@ -191,6 +197,36 @@ final class ProposalSteps {
             create(steps);
             steps.addAll(edited);
         }
+        return steps;
+    }
+
+    /// Returns whether a directory was renamed to the name of a deleted one, and their names can be exchanged
+    /// regardless of all other changes.
+    private boolean replacesDeletedDirectory(IndexRecord to, Set<Inode> held) {
+        IndexRecord gone = to.content().isDirectory() ? trees.index().at(to.diskName()) : null;
+        IndexRecord before = trees.index().record(to.inode());
+        return gone != null
+                && before != null
+                && gone.content().isDirectory()
+                && trees.disk().item(gone.inode()) == null
+                && !held.contains(gone.inode())
+                && !held.contains(to.inode())
+                && resident(to.diskName()).equals(gone.id())
+                && mayGiveNameAway(before)
+                && trees.above(to.diskName()).stream().allMatch(this::isInItsPlace)
+                && trees.above(before.diskName()).stream()
+                        .allMatch(one -> isInItsPlace(one) || isDeletedWithoutSuccessor(one));
+    }
+
+    /// Proposes only the exchange of [#exchangeNames]. A large deletion takes many proposals, and would otherwise
+    /// empty the old directory while programs on other nodes still use it.
+    private List<Step> exchangeAlone(IndexRecord successor) {
+        moved.keySet().retainAll(Set.of(successor.id()));
+        deleted.clear();
+        deleted.add(Objects.requireNonNull(trees.index().at(successor.diskName())));
+        exchangeNames();
+        List<Step> steps = new ArrayList<>();
+        boolean _ = move(steps, List.of());
         return steps;
     }
 
@@ -331,10 +367,7 @@ final class ProposalSteps {
         for (IndexRecord gone : deleted) {
             Item next = gone.content().isDirectory() ? trees.disk().at(gone.diskName()) : null;
             IndexRecord before = next == null ? null : trees.index().record(next.inode());
-            if (before != null
-                    && moved.containsKey(before.id())
-                    && areNamesFree(before)
-                    && resident(before.diskName()).equals(before.id())) {
+            if (before != null && moved.containsKey(before.id()) && mayGiveNameAway(before)) {
                 goneAbove(before).forEach(one -> exchanged.add(one.inode()));
                 moved.put(gone.id(), gone.at(before.diskName()));
                 exchanged.add(gone.inode());
@@ -342,6 +375,11 @@ final class ProposalSteps {
         }
         deleted.removeIf(one -> exchanged.contains(one.inode())
                 || trees.above(one.diskName()).stream().anyMatch(exchanged::contains));
+    }
+
+    /// Returns whether the old name of a moved entry can become the name of another entry.
+    private boolean mayGiveNameAway(IndexRecord before) {
+        return areNamesFree(before) && resident(before.diskName()).equals(before.id());
     }
 
     /// Proposes the remaining moves, and then the deletions of the directories that files were moved out of.
