@@ -151,9 +151,6 @@ final class CrashIT {
         if (point == FailPoint.LOG_ENTERING) {
             makeLeader(victim);
         }
-        if (point == FailPoint.PLACING_TREE) {
-            deleteLargeDirectory();
-        }
         try (Rhythm _ = Rhythm.start(Duration.ofMillis(200), 600, this::everyKindOfChange)) {
             Await.until(point + " is reached", REACHED, () -> !victim.isAlive());
         } catch (ConditionTimeoutException neverReached) {
@@ -200,16 +197,6 @@ final class CrashIT {
                                         .post("/v1/leader/transfer", body, REACHED)
                                         .statusCode()
                                 == 200);
-    }
-
-    private void deleteLargeDirectory() throws Exception {
-        Shell.in(area.on(1), "mkdir tree; for i in $(seq 100); do echo $i > tree/$i; done");
-        cluster.awaitSame(SOON);
-        // node1 is paused during the deletion, so that the whole directory is deleted in one commit.
-        cluster.node(1).stop();
-        Shell.in(area.on(1), "rm -r tree");
-        cluster.node(1).cont();
-        cluster.node(1).httpApi().sync(false, SOON);
     }
 
     private void prepare() throws Exception {

@@ -2,11 +2,13 @@ package dev.lockstep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.effort.Effort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +40,24 @@ final class ClusterSimulationTest {
         Long one = Long.getLong("lockstep.seed");
         assertThat(Soak.run(one == null ? 1 : one, one == null ? COUNT : 1, Soak::script))
                 .isEmpty();
+    }
+
+    @Test
+    void runsAndPlansEndWithTheSameTree() {
+        for (long seed = 1; seed <= DRAWN; seed++) {
+            Script script = ScriptWriter.ofOneWriter(seed, false);
+
+            assertThat(finalTree(script)).as("seed " + seed).isEqualTo(finalTree(script.withoutRuns()));
+        }
+    }
+
+    private Map<RelativePath, String> finalTree(Script script) {
+        Simulation simulation = Simulation.played(script, snapshots, null);
+        Soak.clear(snapshots);
+        assertThat(simulation.violations())
+                .as("seed " + script.setting().seed())
+                .isEmpty();
+        return new Oracle(simulation).tree(simulation.machines().getLast());
     }
 
     /// The random options include typical applications ([EverydayPrograms]), lock files, and nodes that cannot

@@ -65,6 +65,11 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
                 .toList());
     }
 
+    Script withoutRuns() {
+        return with(Stream.concat(Stream.of(new Line(0, new Happening.PlansEverything())), lines.stream())
+                .toList());
+    }
+
     /// Returns this script with a reader as the last machine.
     Script withReader() {
         return new Script(setting.withReader(), lines);
@@ -130,6 +135,9 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
 
         /// The nodes send contents in batches and over streams during the whole run, as they do on a LAN.
         record UsesStreams() implements Happening {}
+
+        /// No change counts as plain during the whole run, so that the reconciler decides everything.
+        record PlansEverything() implements Happening {}
 
         /// The network becomes unreliable, or reliable again. An unreliable network delays and loses
         /// proposals and responses.

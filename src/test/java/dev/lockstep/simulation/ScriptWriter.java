@@ -190,10 +190,14 @@ final class ScriptWriter {
 
     /// Returns a script in which only the programs on one machine write.
     static Script ofOneWriter(long seed) {
+        return ofOneWriter(seed, true);
+    }
+
+    static Script ofOneWriter(long seed, boolean mayHaveFaults) {
         ScriptWriter writer = new ScriptWriter(seed, Soak.OPTIONS);
         Setting setting = writer.setting(seed);
         writer.nowNanos = new LoneWriter(writer.random, writer.lines, writer.nowNanos).write();
-        if (!writer.isCalm) {
+        if (mayHaveFaults && !writer.isCalm) {
             writer.faults();
         }
         return new Script(setting, writer.lines);

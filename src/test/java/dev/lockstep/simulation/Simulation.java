@@ -47,6 +47,7 @@ final class Simulation {
     private final Setting setting;
     private final boolean isOrderCheckedAcrossKill;
     private final boolean hasStreams;
+    private final boolean hasRuns;
     private final VirtualTime time = new VirtualTime();
     private final RandomGenerator lagRandom;
     private final RandomGenerator transferRandom;
@@ -94,6 +95,7 @@ final class Simulation {
         this.listener = listener;
         this.upgrade = new SimulatedUpgrade(this, script);
         this.hasStreams = script.has(Script.Happening.UsesStreams.class);
+        this.hasRuns = !script.has(Script.Happening.PlansEverything.class);
         this.lagRandom = new Random(setting.seed() * 31 + 11);
         this.transferRandom = new Random(setting.seed() * 31 + 12);
         List<Member> members = IntStream.rangeClosed(1, setting.machines())
@@ -118,12 +120,6 @@ final class Simulation {
                 new NodeId("node" + number), new StoreId("%016x".formatted(number)), new Address("127.0.0.1", number));
     }
 
-    /// Returns the minimum number of files that a deleted directory must have for a node to remove it with a
-    /// single rename. Most simulated directories are small, so two thirds of the runs lower this threshold to 1.
-    private int wholeTreeFilesMin() {
-        return setting.seed() % 3 == 0 ? FolderReplica.Thresholds.USUAL.wholeTreeFilesMin() : 1;
-    }
-
     /// Returns the thresholds for a node. Half of the runs lower the limits on pending changes in memory, because
     /// the small simulated trees would never reach the normal limits.
     ///
@@ -135,7 +131,7 @@ final class Simulation {
         boolean isSmall = setting.seed() % 2 == 1 && !isOrderCheckedAcrossKill;
         int small = 4 << (int) (setting.seed() / 2 % 3);
         return new FolderReplica.Thresholds(
-                wholeTreeFilesMin(),
+                hasRuns,
                 rescanEvery,
                 isSmall ? small : usual.windowMax(),
                 isSmall && setting.seed() % 4 == 1 ? small << 12 : usual.changesBytesMax());
@@ -371,7 +367,7 @@ final class Simulation {
             case Script.Happening.PowerLostEverywhere() -> machines.forEach(machine -> losePower(machine, 0));
             case Script.Happening.Started(int machine) -> restart(machine(machine));
             case Script.Happening.CutOff(int machine) -> cutOff(machine(machine));
-            case Script.Happening.UsesStreams() -> {}
+            case Script.Happening.UsesStreams(), Script.Happening.PlansEverything() -> {}
             case Script.Happening.Upgraded(int machine) -> upgrade.upgraded(machine);
             case Script.Happening.Healed() -> {
                 isSplit = false;

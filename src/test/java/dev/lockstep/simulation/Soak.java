@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
 ///   Use this to replay a seed that was found without these operations.
 /// - `-Dlockstep.oneWriter=true`: Only the programs on one machine write.
 /// - `-Dlockstep.rescans=false`: Only inotify events report changes.
+/// - `-Dlockstep.runs=false`: No change counts as plain, so that the reconciler decides everything.
 /// - `-Dlockstep.locks=true`: Most files are lock files.
 /// - `-Dlockstep.trees=true`: Every seed has whole directory trees. With `false`, no seed has them. By default,
 ///   every twentieth seed has them.
@@ -53,6 +54,7 @@ final class Soak {
 
     private static final boolean HAS_GATHERING = Boolean.parseBoolean(System.getProperty("lockstep.gathering", "true"));
 
+    private static final boolean HAS_RUNS = Boolean.parseBoolean(System.getProperty("lockstep.runs", "true"));
     private static final boolean HAS_RULES = Boolean.getBoolean("lockstep.rules");
 
     private static final boolean HAS_RESCANS = Boolean.parseBoolean(System.getProperty("lockstep.rescans", "true"));
@@ -83,7 +85,7 @@ final class Soak {
             case "hashes" ->
                 hashes(Long.parseLong(arguments[1]), Long.parseLong(arguments[2]))
                         .forEach(System.out::println);
-            case "shrink" -> shrink(script(Long.parseLong(arguments[1])));
+            case "shrink" -> shrink(withRunsAsChosen(script(Long.parseLong(arguments[1]))));
             default -> {
                 List<String> found = run(Long.parseLong(arguments[0]), Long.parseLong(arguments[1]), Soak::script);
                 if (!found.isEmpty()) {
@@ -232,7 +234,7 @@ final class Soak {
             });
             threads.add(builder.start(() -> {
                 for (long seed = next.getAndIncrement(); seed < first + count; seed = next.getAndIncrement()) {
-                    Simulation.Ending ending = Simulation.run(writer.apply(seed), snapshots, null);
+                    Simulation.Ending ending = Simulation.run(withRunsAsChosen(writer.apply(seed)), snapshots, null);
                     if (!ending.violations().isEmpty()) {
                         String line = "seed " + seed + ": " + String.join("; ", ending.violations()) + " ("
                                 + ending.violations().size() + ")";
@@ -285,7 +287,12 @@ final class Soak {
         return hashes;
     }
 
-    private static void tell(Script script) throws IOException {
+    private static Script withRunsAsChosen(Script script) {
+        return HAS_RUNS ? script : script.withoutRuns();
+    }
+
+    private static void tell(Script written) throws IOException {
+        Script script = withRunsAsChosen(written);
         Path snapshots = Files.createTempDirectory("lockstep-simulation");
         System.out.println(script.text());
         Simulation.Ending ending = Simulation.run(script, snapshots, System.out::println);

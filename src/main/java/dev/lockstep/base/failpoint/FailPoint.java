@@ -53,7 +53,6 @@ public enum FailPoint {
     PLACING_MOVED,
     PLACING_REMOVED,
     PLACING_DELETED,
-    PLACING_TREE,
 
     SYNC_WRITTEN,
     SYNC_DONE,

@@ -30,8 +30,6 @@ import java.util.Set;
 ///     created and removed
 /// @param entries the touched entries that still exist after the commit
 /// @param moved the touched entries that have got another name or another parent
-/// @param emptied the directories whose recursive deletion is still in progress, because this commit deleted only
-///     some of their entries
 /// @param contents the file contents that the command carries, regardless of the result
 /// @param superseded the file contents that the commit replaced or deleted, in order. This includes file contents
 ///     that were added earlier in the same commit
@@ -44,7 +42,6 @@ public record Applied(
         Set<EntryId> touched,
         Map<EntryId, Entry> entries,
         Set<EntryId> moved,
-        Set<EntryId> emptied,
         Map<Digest, Bytes> contents,
         List<Superseded> superseded) {
     public Applied {
@@ -68,7 +65,6 @@ public record Applied(
                 answer.outcomes(),
                 Set.of(),
                 Map.of(),
-                Set.of(),
                 Set.of(),
                 contents,
                 List.of());

@@ -61,8 +61,6 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The replicated tree of entries. The catalog applies commits and returns the outcome of each change. The
@@ -704,26 +702,8 @@ public final class Catalog implements AutoCloseable {
                 touched,
                 draft.changed(),
                 draft.moved(),
-                emptied(proposal, draft),
                 contents,
                 draft.superseded());
-    }
-
-    /// Computes [Applied#emptied]. When a node deletes a directory recursively, it proposes a conditional
-    /// deletion for each entry. The first precondition of each such deletion names the top directory of the
-    /// recursive deletion.
-    private static Set<EntryId> emptied(Proposal proposal, Draft after) {
-        return proposal.changes().stream()
-                .flatMap(change ->
-                        change instanceof Change.Conditional conditional && change.first() instanceof Change.Delete
-                                ? conditional.expected().stream().limit(1)
-                                : Stream.empty())
-                .flatMap(expected -> expected.entry().stream())
-                .distinct()
-                .filter(id -> Optional.ofNullable(after.entry(id))
-                        .filter(entry -> entry.content().isDirectory())
-                        .isPresent())
-                .collect(Collectors.toSet());
     }
 
     /// Advances the applied index past a log entry that is not a command.

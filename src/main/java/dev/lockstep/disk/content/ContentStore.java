@@ -84,7 +84,7 @@ public final class ContentStore {
         this.outer = outside.map(OuterHistory::new);
         this.reservations = new Reservations(state);
         this.refused = new RefusedContents(clock);
-        this.inFolder = new FolderContents(folder, new Location(state, staged, false), index, inline);
+        this.inFolder = new FolderContents(folder, index, inline);
         this.partialDownloads = new PartialDownloads(state, staged);
         this.files = new StoredFiles(state, staged, history, outer, partialDownloads);
         this.prefixes = new Prefixes(files.historyDirectories());

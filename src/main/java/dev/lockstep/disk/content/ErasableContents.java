@@ -33,8 +33,8 @@ public final class ErasableContents {
     /// being received or moved. A content moves from memory to the staging directory to the history. The search
     /// follows the same order, so that it cannot miss a content that moves meanwhile.
     ///
-    /// @return false if the listing may be incomplete, because a deleted directory is still being moved to the
-    ///     history
+    /// @return false if the listing may be incomplete, because a deleted directory of release 1.2 is still in the
+    ///     staging directory
     public boolean forEach(Consumer<Digest> action) throws IOException {
         store.inline().between(Long.MIN_VALUE, Long.MAX_VALUE).keySet().forEach(action);
         for (RelativePath directory : folder.disks().stagingDirectories()) {

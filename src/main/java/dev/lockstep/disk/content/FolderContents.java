@@ -12,7 +12,6 @@ import dev.lockstep.disk.content.read.OpenFile;
 import dev.lockstep.disk.folder.FileHandle;
 import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.FolderRoot;
-import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.FileKind;
@@ -33,17 +32,14 @@ public final class FolderContents {
     private static final int CANDIDATES_MAX = 8;
 
     private final FolderRoot folder;
-    private final Location staged;
     private final FolderIndex index;
     private final InlineContents inline;
     private final Map<Digest, ProposedFile> proposed = new ConcurrentHashMap<>();
 
     private record ProposedFile(RelativePath path, Stamp stamp, Optional<RelativePath> grownAt, FileKind kind) {}
 
-    /// @param staged the directory with the deleted trees whose files are on their way to the history
-    FolderContents(FolderRoot folder, Location staged, FolderIndex index, InlineContents inline) {
+    FolderContents(FolderRoot folder, FolderIndex index, InlineContents inline) {
         this.folder = folder;
-        this.staged = staged;
         this.index = index;
         this.inline = inline;
     }
@@ -253,31 +249,21 @@ public final class FolderContents {
     }
 
     private boolean isUnchanged(IndexRecord held) throws IOException {
-        Location at = locate(held);
-        Stamp stamp = at == null ? null : at.root().stat(at.path());
+        RelativePath path = locate(held);
+        Stamp stamp = path == null ? null : folder.stat(path);
         return stamp != null && stamp.isUnchangedSince(held.stamp());
     }
 
     @Nullable
     OpenContent openHeld(IndexRecord held) throws IOException {
-        Location at = locate(held);
-        return at == null ? null : openAt(at.root(), at.path(), held.stamp());
+        RelativePath path = locate(held);
+        return path == null ? null : openAt(folder, path, held.stamp());
     }
 
     /// Returns null if the content is not in the file. It then counts as still needed, which pins it in the staging
     /// directory or the history.
-    private @Nullable Location locate(IndexRecord held) {
-        if (!held.kind().isContentInFile()) {
-            return null;
-        }
-        RelativePath path = index.path(held);
-        if (path != null) {
-            return new Location(folder, path, true);
-        }
-        RelativePath removed = index.pathBelow(Inode.ASIDE, held);
-        return removed == null
-                ? null
-                : new Location(staged.root(), staged.path().resolve(removed), false);
+    private @Nullable RelativePath locate(IndexRecord held) {
+        return held.kind().isContentInFile() ? index.path(held) : null;
     }
 
     private static @Nullable OpenContent openAt(FolderRoot folder, RelativePath path, Stamp stamp) throws IOException {

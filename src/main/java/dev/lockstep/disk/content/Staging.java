@@ -37,7 +37,7 @@ public final class Staging {
     /// Prefix for the names of files that are being written.
     public static final String PART = "place.part-";
 
-    /// Prefix for the names of deleted directories that are being emptied.
+    /// Prefix for the names of deleted directories that release 1.2 was emptying when it stopped.
     public static final String TREE = "tree-";
     /// The maximum size of a file that the node's control loop copies or verifies itself. Other threads process
     /// larger files, so that the loop is not blocked.
@@ -189,12 +189,6 @@ public final class Staging {
         return directory(from, old.inode().device())
                 .child(StagedName.gone(old.id(), old.revision(), print, nextUnique())
                         .toName());
-    }
-
-    /// Returns an unused temporary path to which a whole directory tree can be moved when it is removed from the
-    /// folder. The directory must be on the same disk as the root of the folder.
-    public Location removedTree(IndexRecord directory) {
-        return beside.child(Name.of(TREE + directory.id().value() + "-" + incarnation + "." + ++count));
     }
 
     /// Returns the staging directory that is on the same disk as the given location.

@@ -429,15 +429,11 @@ public final class FolderIndex implements AutoCloseable {
     ///
     /// @return null if one of the file's ancestor directories has no record
     public @Nullable RelativePath path(IndexRecord record) {
-        return pathBelow(Inode.ROOT, record);
-    }
 
-    /// Like [#path], relative to another directory. Returns null if the file is not below it.
-    public @Nullable RelativePath pathBelow(Inode top, IndexRecord record) {
         List<Name> names = new ArrayList<>();
         DiskName at = record.diskName();
         names.add(at.name());
-        while (!at.directory().equals(top)) {
+        while (!at.directory().equals(Inode.ROOT)) {
             IndexRecord directory = record(at.directory());
             if (directory == null || names.size() > DEPTH_MAX) {
                 return null;

@@ -66,7 +66,6 @@ public final class Materializer {
     private final Moves moves;
     private final NewEntries created;
     private final Removals removals;
-    private final RemovedTrees removedTrees;
     private final Map<Inode, Reverted> undoneExchanges = new HashMap<>();
 
     /// How often the replacement of a file was reverted because a program had the file open for writing.
@@ -103,22 +102,25 @@ public final class Materializer {
         this.takenOut = doubtful.takenOut();
 
         this.removals = new Removals(folder, staging, doubtful, ignored);
-        this.removedTrees = new RemovedTrees(folder, locations, staging, removals, takenOut);
         this.created = new NewEntries(folder, locations, staging, ignored, kinds);
         this.moves = new Moves(index, observation, locations, staging, created::place);
     }
 
     /// Records the intents of many changes of attributes with a single write to the folder index.
     public void announce(List<Step> steps) {
+        boolean isAny = false;
         for (Step step : steps) {
             if (step instanceof Step.SetAttributes(Item item, Attributes to)) {
                 IndexRecord record = index.record(item.inode());
                 if (record != null && record.intent().isEmpty() && item.isAs(record)) {
                     index.putLater(record.intending(record.diskName(), to));
+                    isAny = true;
                 }
             }
         }
-        index.write();
+        if (isAny) {
+            index.write();
+        }
     }
 
     public StepResult run(Step.OnItem step) {
@@ -170,10 +172,6 @@ public final class Materializer {
 
     public Locations locations() {
         return locations;
-    }
-
-    public RemovedTrees removedTrees() {
-        return removedTrees;
     }
 
     public NewEntries created() {

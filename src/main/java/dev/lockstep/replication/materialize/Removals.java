@@ -49,14 +49,12 @@ final class Removals {
                     ? removeDirectory(item, at)
                     : changed(at);
         }
-        return removeFile(item, at, at.path());
+        return removeFile(item, at);
     }
 
     /// Removes one file, unless a program has changed it or has it open for writing.
-    ///
-    /// @param path the path that the file has in the folder, or had before its directory was moved out of the
-    ///     folder
-    StepResult removeFile(Item item, Location at, RelativePath path) throws IOException {
+    private StepResult removeFile(Item item, Location at) throws IOException {
+        RelativePath path = at.path();
         IndexRecord record = index.record(item.inode());
         if (record == null) {
             return new StepResult.Changed(path);
@@ -64,7 +62,7 @@ final class Removals {
         Location out = staging.removed(item.content(), record, at);
         Stamp displaced;
         boolean isCertain;
-        try (ReadLease lease = new ReadLease(at, item.content(), !at.isInFolder())) {
+        try (ReadLease lease = new ReadLease(at, item.content())) {
             if (lease.isBusy()) {
                 return new StepResult.Busy(path);
             }
@@ -75,7 +73,7 @@ final class Removals {
             FailPoint.PLACING_REMOVED.pass();
             displaced = out.root().stat(out.path());
             if (displaced == null || !Materializer.isSame(displaced, item.stamp()) || lease.hasBlockedWriter()) {
-                putBack(out, at, path);
+                putBack(out, at);
                 return new StepResult.Changed(path);
             }
             // In memory, only the content reveals an earlier write through a memory mapping.
@@ -87,11 +85,11 @@ final class Removals {
         return new StepResult.Done();
     }
 
-    private void putBack(Location out, Location at, RelativePath path) throws IOException {
+    private void putBack(Location out, Location at) throws IOException {
         try {
             Renames.toFree(out, at);
         } catch (FolderException taken) {
-            doubtful.takenOut().giveBack(out, path);
+            doubtful.takenOut().giveBack(out, at.path());
         }
     }
 

@@ -239,10 +239,7 @@ final class Arrangement {
         if (!trees.isNameAgreed(item) || !used.add(item.inode())) {
             return;
         }
-        // Setting the attributes of a file would also affect its other hard links. A file with several links is
-        // therefore replaced by a copy.
-        boolean isSame = item.content().equals(to.content()) && item.inode().name() == 0;
-        steps.add(isSame ? new Step.SetAttributes(item, to.attributes()) : new Step.Replace(item, to, isGrown));
+        steps.add(Step.change(item, to, isGrown));
     }
 
     void remove(Item item) {
@@ -258,7 +255,6 @@ final class Arrangement {
         rotate();
         steps.addAll(0, exchanges);
         Set<Inode> gone = new HashSet<>();
-        List<Item> leaving = new ArrayList<>();
         removed.removeIf(item -> !Collections.disjoint(adopted, trees.above(item.diskName())));
         removed.sort(Comparator.comparingInt(
                         (Item one) -> trees.above(one.diskName()).size())
@@ -269,18 +265,9 @@ final class Arrangement {
                     && !used.contains(item.inode())
                     && !(isDeleted(item) && (isClaimed(item.diskName()) || isInClaimed(item)))) {
                 gone.add(item.inode());
-                leaving.add(item);
+                steps.add(new Step.Remove(item));
             }
         }
-        Map<Inode, List<Step.Remove>> byTop = new LinkedHashMap<>();
-        for (Item item : leaving) {
-            Inode top = item.inode();
-            for (Inode above : trees.above(item.diskName())) {
-                top = gone.contains(above) ? above : top;
-            }
-            byTop.computeIfAbsent(top, _ -> new ArrayList<>()).add(new Step.Remove(item));
-        }
-        byTop.values().forEach(tree -> steps.add(tree.size() == 1 ? tree.getFirst() : new Step.RemoveTree(tree)));
         return steps;
     }
 

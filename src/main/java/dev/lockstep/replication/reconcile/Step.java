@@ -86,19 +86,14 @@ public sealed interface Step {
     /// Moves a file from the folder to the history, or removes an empty directory.
     record Remove(Item item) implements OnItem {}
 
-    /// Removes a directory with everything in it. If it is worthwhile and safe, the whole tree is moved out of
-    /// the folder by a single rename. Otherwise the files are removed one by one.
+    /// Returns the step that gives an unchanged file the content and the attributes of an entry.
     ///
-    /// @param steps the individual removals; each directory comes after its children
-    record RemoveTree(List<Remove> steps) implements Step {
-        public Item top() {
-            return steps.getLast().item();
-        }
-
-        public long files() {
-            return steps.stream()
-                    .filter(step -> !step.item().content().isDirectory())
-                    .count();
-        }
+    /// @param isGrown see [Replace]
+    static OnItem change(Item item, Entry to, boolean isGrown) {
+        // Setting the attributes of a file would also affect its other hard links. A file with several links is
+        // therefore replaced by a copy.
+        return item.content().equals(to.content()) && item.inode().name() == 0
+                ? new SetAttributes(item, to.attributes())
+                : new Replace(item, to, isGrown);
     }
 }

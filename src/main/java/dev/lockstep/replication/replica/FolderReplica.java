@@ -39,12 +39,13 @@ import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.database.SqliteDatabases;
 import dev.lockstep.replication.replica.inbound.BacklogWindow;
 import dev.lockstep.replication.replica.inbound.CommitIntake;
-import dev.lockstep.replication.replica.inbound.DeletedTrees;
 import dev.lockstep.replication.replica.inbound.Fetches;
 import dev.lockstep.replication.replica.inbound.LocalEdits;
 import dev.lockstep.replication.replica.inbound.NeededContents;
 import dev.lockstep.replication.replica.inbound.PlacementProblems;
+import dev.lockstep.replication.replica.inbound.Placer;
 import dev.lockstep.replication.replica.inbound.PlacingOrder;
+import dev.lockstep.replication.replica.inbound.PlacingRuns;
 import dev.lockstep.replication.replica.inbound.StepOutcomes;
 import dev.lockstep.replication.replica.inbound.Steps;
 import dev.lockstep.replication.replica.outbound.ContentCopies;
@@ -154,14 +155,14 @@ public final class FolderReplica implements AutoCloseable {
             Predicate<RelativePath> watchEmpty,
             Consumer<RelativePath> refresh) {}
 
-    /// @param wholeTreeFilesMin a deleted directory with at least this many files is removed by a single rename
+    /// @param hasRuns false if no change counts as plain, so that a test can compare runs with plans
     /// @param rescanEvery the minimum pause between full scans, which find changes that had no event
     /// @param windowMax the maximum number of out-of-sync entries that are kept in memory. Further entries are
     ///     stored on disk, in the folder index
     /// @param changesBytesMax the heap for local changes, see [HeapBounds]
-    public record Thresholds(int wholeTreeFilesMin, Duration rescanEvery, int windowMax, int changesBytesMax) {
+    public record Thresholds(boolean hasRuns, Duration rescanEvery, int windowMax, int changesBytesMax) {
         public static final Thresholds USUAL = new Thresholds(
-                64,
+                true,
                 Duration.ofSeconds(Long.getLong("lockstep.rescanSeconds", 60)),
                 HeapBudget.REMOTE_CHANGES.bytes() / Backlog.ENTRY_BYTES,
                 HeapBudget.LOCAL_CHANGES.bytes());
@@ -190,7 +191,7 @@ public final class FolderReplica implements AutoCloseable {
             CommitIntake intake) {}
 
     /// The parts of the control loop that write committed changes to the folder.
-    private record Placing(Materializer materializer, Steps steps, DeletedTrees deleted, PlacementProblems problems) {}
+    private record Placing(Materializer materializer, Steps steps, PlacementProblems problems) {}
 
     public FolderReplica(
             FolderStores stores,
@@ -241,7 +242,7 @@ public final class FolderReplica implements AutoCloseable {
         this.scans = detection.scans();
         this.upkeep = upkeep(detection.proof(), thresholds.rescanEvery());
         this.proposing = proposing(detection, retries);
-        this.placing = placing(detection.scanner(), retries, thresholds.wholeTreeFilesMin());
+        this.placing = placing(detection.scanner(), retries);
         Steps steps = placing.steps();
         PlacementProblems problems = placing.problems();
         this.window = new BacklogWindow(trees, steps, problems, upkeep.rescans()::isFirstScanDone);
@@ -253,16 +254,18 @@ public final class FolderReplica implements AutoCloseable {
         this.barriers = new LocalBarriers(scans, subtrees, guard, steps, problems);
         this.repairs = new Repairs(trees, scans, upkeep.rescans(), proposing.older(), background);
         this.paths = new PathStates(trees, scans, subtrees, problems, scheduling.wallClock());
-        this.turn = turnOrder();
+        this.turn = turnOrder(thresholds.hasRuns());
     }
 
     /// Returns the parts of the control loop in the order in which each iteration runs them. The order follows
     /// the route of a change from the disk to the Raft log. A change that does not have to wait can therefore go
     /// through several parts in one iteration.
-    private List<TurnTaker> turnOrder() {
+    private List<TurnTaker> turnOrder(boolean hasRuns) {
         LongSupplier clock = scheduling.clock();
         OpenProposals proposals = proposing.proposals();
         ProposalGate gate = proposing.gate();
+        Recovery recovery = upkeep.recovery();
+        Planning planning = new Planning(trees, proposing.intake(), recovery, proposals, gate, placing.steps(), clock);
         return List.of(
                 // OwnerSwitch corrects the owners of new files that are already scanned, so it has to run before
                 // those files are proposed.
@@ -275,12 +278,19 @@ public final class FolderReplica implements AutoCloseable {
                 // halted.
                 upkeep.recovery(),
                 upkeep.rescans(),
-                // The next three parts can request a reconciliation plan, so they run before Planning.
+                // The next two parts can request a reconciliation plan, so they run before Planning.
                 proposing.older(),
-                placing.deleted(),
                 gate,
                 // Planning writes committed changes to the folder, and queues local changes to be proposed.
-                new Planning(trees, proposing.intake(), upkeep.recovery(), proposals, gate, placing.steps(), clock),
+                planning,
+                // Runs follow the plan, so that a save does not wait for a slice of bulk work.
+                new PlacingRuns(
+                        trees,
+                        planning::folder,
+                        placing.steps(),
+                        proposing.intake(),
+                        () -> hasRuns && recovery.isDone(),
+                        clock),
                 // Planning has changed the backlog of out-of-sync entries. BacklogWindow can now load more of
                 // those entries into memory, or move excess entries to disk.
                 window,
@@ -374,7 +384,7 @@ public final class FolderReplica implements AutoCloseable {
                 proposals,
                 older,
                 new ProposalGate(trees, times, changes, checks, proposals, first, older),
-                new CommitIntake(cluster.node(), trees, stores.contents(), proposals, retries, loop));
+                new CommitIntake(trees, stores.contents(), proposals, retries, loop));
     }
 
     private OpenProposals openProposals(SmallContents small, LocalChangePolicy localChanges) {
@@ -398,7 +408,7 @@ public final class FolderReplica implements AutoCloseable {
         return new OpenProposals(cluster.node(), trees, scans, times, proposer, contents, localChanges);
     }
 
-    private Placing placing(FolderScanner scanner, StepRetries retries, int wholeTreeFilesMin) {
+    private Placing placing(FolderScanner scanner, StepRetries retries) {
         ObservedFolder disk = trees.disk();
         Staging staging =
                 new Staging(stores.staged(), stores.contents(), stores.index(), cluster.incarnation(), disk.owners());
@@ -410,7 +420,6 @@ public final class FolderReplica implements AutoCloseable {
                 new Materializer.IgnoredContents(scanner::holdsOnlyIgnored, scanner::leaveBehind),
                 scanner.kinds());
         PlacingOrder order = new PlacingOrder(trees, cluster.peers(), retries, scheduling.clock());
-        Steps.Shortcuts shortcuts = new Steps.Shortcuts(watching.watchEmpty(), wholeTreeFilesMin);
         NeededContents needed = new NeededContents(
                 trees,
                 stores.contents(),
@@ -419,8 +428,7 @@ public final class FolderReplica implements AutoCloseable {
         StepOutcomes outcomes = new StepOutcomes(trees, scans, stores.contents(), times, retries, needed);
         return new Placing(
                 materializer,
-                new Steps(trees, materializer, order, needed, outcomes, shortcuts),
-                new DeletedTrees(trees, materializer.removedTrees(), scans, upkeep.recovery()::isDone),
+                new Steps(trees, new Placer(materializer, outcomes, watching.watchEmpty()), order, needed),
                 new PlacementProblems(
                         trees,
                         retries,

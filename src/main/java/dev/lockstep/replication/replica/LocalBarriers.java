@@ -145,7 +145,7 @@ final class LocalBarriers implements TurnTaker {
         Set<EntryId> toPlace = backlog.incoming().window();
         // Drop the waits that their callers have cancelled.
         placing.removeIf(one -> one.placed().isDone());
-        if (!placing.isEmpty()) {
+        if (placing.stream().anyMatch(this::mayHavePassed)) {
             long passable = passableIndex();
             placing.removeIf(one -> isPassed(one, handledIndex, toPlace, passable));
         }
@@ -187,9 +187,7 @@ final class LocalBarriers implements TurnTaker {
         if (!backlog.isComplete() || handledIndex < one.logIndex) {
             return false;
         }
-        if (one.left == null
-                && (backlog.incoming().deferred().placedIndex() < one.logIndex
-                        || backlog.deleted().hasUnlisted())) {
+        if (one.left == null && backlog.incoming().deferred().placedIndex() < one.logIndex) {
             // Some pending entries did not fit into memory. Their paths are unknown here, so any of them may
             // be in the subtree.
             return false;
@@ -207,6 +205,11 @@ final class LocalBarriers implements TurnTaker {
         return observation.survivors().stream()
                 .anyMatch(
                         file -> !needsNoWait(file) && files.path(file, subtree).isPresent());
+    }
+
+    /// Looks only at the head of the queue, so that a wait costs nothing for each queued change.
+    private boolean mayHavePassed(Placing one) {
+        return !one.entries().isEmpty() || !backlog.queue().hasAnyUpTo(one.logIndex());
     }
 
     private boolean isPassed(Placing one, long handledIndex, Set<EntryId> toPlace, long passable) {

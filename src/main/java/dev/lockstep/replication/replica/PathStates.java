@@ -140,8 +140,7 @@ final class PathStates {
                 || (isUnscanned && scans.oldestSequence(subtree) < Long.MAX_VALUE)
                 || !trees.observation().areAllListed()
                 || !trees.backlog().isComplete()
-                || !trees.incoming().deferred().isEmpty()
-                || trees.backlog().deleted().hasUnlisted();
+                || !trees.incoming().deferred().isEmpty();
         return paths.stream()
                 .flatMap(path -> pending(path).map(found -> found.as("contains " + path)).stream())
                 .findFirst()

@@ -63,7 +63,7 @@ final class Planning implements TurnTaker {
     @Override
     public void step(long nowNanos) {
         long begunNanos = clock.getAsLong();
-        backlog.requestPlanIf((backlog.hasMissed() && !proposals.isFull()) || backlog.restNanos() == 0);
+        backlog.requestPlanIf(backlog.hasMissed() && !proposals.isFull());
         isHeldUp =
                 backlog.isPlanDue() && begunNanos - nextNanos >= 0 && !(prepareRepair(begunNanos) && plan(begunNanos));
         if (hasMatchedFiles) {
@@ -79,7 +79,7 @@ final class Planning implements TurnTaker {
         if (isHeldUp) {
             return NEVER;
         }
-        return backlog.isPlanDue() ? Math.max(0, nextNanos - clock.getAsLong()) : backlog.restNanos();
+        return backlog.isPlanDue() ? Math.max(0, nextNanos - clock.getAsLong()) : NEVER;
     }
 
     /// Marks the files that a power loss has damaged, so that reconciliation replaces them. Marking has to wait
@@ -131,7 +131,11 @@ final class Planning implements TurnTaker {
     private Reconciler.Plan plan(Catalog.View view) {
         backlog.prepare(!proposals.isFull(), steps.isBehind() || steps.isAwaitingDownloads());
         ProposalGate.Preselection selected = gate.select();
-        Reconciler.Folder here = new Reconciler.Folder(
+        return Reconciler.plan(view, backlog.takeCommitted(), folder(), backlog.next(selected.held(), selected.due()));
+    }
+
+    Reconciler.Folder folder() {
+        return new Reconciler.Folder(
                 trees.index(),
                 observation,
                 proposals.files(),
@@ -139,7 +143,6 @@ final class Planning implements TurnTaker {
                 steps,
                 gate.kinds(),
                 trees.linkTargets().folder());
-        return Reconciler.plan(view, backlog.takeCommitted(), here, backlog.next(selected.held(), selected.due()));
     }
 
     private void run(Reconciler.Plan plan) {

@@ -99,7 +99,7 @@ final class BulkChangesTest {
     @BeforeEach
     void start(@TempDir Path home) throws IOException {
         solo = new SoloFolder(home);
-        solo.thresholds = new FolderReplica.Thresholds(64, Duration.ofHours(1), 64, 256 << 10);
+        solo.thresholds = new FolderReplica.Thresholds(true, Duration.ofHours(1), 64, 256 << 10);
         solo.wallClock = () -> Instant.now().plusSeconds(60);
         solo.aroundTurn = turn -> {
             turn.run();

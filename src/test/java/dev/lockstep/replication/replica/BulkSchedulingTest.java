@@ -36,7 +36,7 @@ final class BulkSchedulingTest {
     private static final String NOTE = "site/notes/today";
     private static final String MARKER = "site/tree/DONE";
     private static final FolderReplica.Thresholds SMALL_WINDOW =
-            new FolderReplica.Thresholds(64, Duration.ofHours(1), 128, 1 << 20);
+            new FolderReplica.Thresholds(true, Duration.ofHours(1), 128, 1 << 20);
 
     private List<String> paths = PeerFiles.paths("site/tree", 2500, 50);
     private SoloFolder solo;
@@ -97,28 +97,35 @@ final class BulkSchedulingTest {
             }
         };
 
-        paths.stream()
-                .gather(Gatherers.windowFixed(50))
-                .forEach(files -> solo.peerCommits(
-                        files.stream()
-                                .<Change>map(path -> new Change.Put(
-                                        solo.entryPath(path),
-                                        Optional.empty(),
-                                        Revision.NONE,
-                                        SoloFolder.file(path),
-                                        new Attributes(0644, 0)))
-                                .toList(),
-                        files.toArray(String[]::new)));
+        peerCopies(50);
 
         solo.until(() -> solo.recorded(MARKER) != null);
     }
 
     @Test
-    void treeThatIsLargerThanTheWindowDisappearsAtOnce() throws IOException {
+    void bulkWorkDoesNotPassAnEarlierFileThatIsStillBeingFetched() throws IOException {
+        solo.thresholds = SMALL_WINDOW;
+        PeerFiles peer = new PeerFiles(solo);
+        peer.withheld.add("site/tree/000/first");
+        solo.start();
+        paths = PeerFiles.paths("site/tree", 100, 100);
+
+        peer.commit("site/tree/000/first");
+        peerCopies(10);
+        solo.pass(Duration.ofSeconds(1));
+
+        assertThat(placed()).isZero();
+        peer.withheld.clear();
+        solo.until(() -> placed() == paths.size());
+    }
+
+    @Test
+    void treeThatIsLargerThanTheWindowIsRemovedInSlices() throws IOException {
         startWithTree();
         solo.aroundTurn = turn -> {
+            long before = placed();
             turn.run();
-            assertThat(placed()).isIn(0L, (long) paths.size());
+            assertThat(before - placed()).as("files in one turn").isLessThanOrEqualTo(SMALL_WINDOW.windowMax() / 4);
         };
 
         peerDeletesTree();
@@ -128,12 +135,11 @@ final class BulkSchedulingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 30, 70})
-    void deletedTreeReachesTheHistoryDespiteAKill(int turnsAfterRename) throws Exception {
+    @ValueSource(ints = {1, 100, 250})
+    void deletedTreeReachesTheHistoryDespiteAKill(int removed) throws Exception {
         startWithTree();
-        AtomicInteger turns = new AtomicInteger();
         solo.aroundTurn = turn -> {
-            if (placed() == 0 && turns.incrementAndGet() == turnsAfterRename) {
+            if (paths.size() - placed() >= removed) {
                 throw new CancellationException();
             }
             turn.run();
@@ -149,6 +155,7 @@ final class BulkSchedulingTest {
         int proposals = solo.proposals();
 
         solo.stop();
+        solo.aroundTurn = Runnable::run;
         solo.startAfterKill();
 
         assertInHistory();
@@ -167,7 +174,6 @@ final class BulkSchedulingTest {
         assertThat(solo.files()).containsOnlyKeys(NOTE, paths.getLast()).containsValue("mine");
     }
 
-    /// Other nodes wait only a moment for the deletion of a directory before they remove its files one by one.
     @Test
     void smallTreeIsDeletedInOneCommitAlthoughAProposalIsPending() throws IOException {
         paths = paths.subList(0, 100);
@@ -231,7 +237,7 @@ final class BulkSchedulingTest {
     @Test
     void periodicScanWaitsForBulkWorkButOnlyForOneMorePause() throws IOException {
         write(".git/HEAD", "");
-        solo.thresholds = new FolderReplica.Thresholds(64, Duration.ofSeconds(5), 8192, 16 << 20);
+        solo.thresholds = new FolderReplica.Thresholds(true, Duration.ofSeconds(5), 8192, 16 << 20);
         solo.start();
         write(NOTE, "no event");
         // Without a flush of the events, the changes in an ordered directory stay pending.
@@ -244,6 +250,21 @@ final class BulkSchedulingTest {
         assertThat(solo.entry(NOTE).content()).isEqualTo(SoloFolder.file("old"));
         solo.pass(Duration.ofSeconds(6));
         assertThat(solo.entry(NOTE).content()).isEqualTo(SoloFolder.file("no event"));
+    }
+
+    private void peerCopies(int filesInCommit) {
+        paths.stream()
+                .gather(Gatherers.windowFixed(filesInCommit))
+                .forEach(files -> solo.peerCommits(
+                        files.stream()
+                                .<Change>map(path -> new Change.Put(
+                                        solo.entryPath(path),
+                                        Optional.empty(),
+                                        Revision.NONE,
+                                        SoloFolder.file(path),
+                                        new Attributes(0644, 0)))
+                                .toList(),
+                        files.toArray(String[]::new)));
     }
 
     private void startWithTree() throws IOException {

@@ -1,12 +1,18 @@
 package dev.lockstep.replication.replica;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.Name;
+import dev.lockstep.disk.content.Staging;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +35,6 @@ final class DeletedDirectoryTest {
 
     private SoloFolder solo;
     private Path directory;
-    private int renames;
-    private Runnable afterRename = () -> {};
 
     @BeforeEach
     void fill() throws IOException {
@@ -41,12 +45,6 @@ final class DeletedDirectoryTest {
         }
         Files.writeString(solo.folder.resolve(".lockstepignore"), "*.log\n");
         solo.start();
-        FailPoint.observe(point -> {
-            if (point == FailPoint.PLACING_TREE) {
-                renames++;
-                afterRename.run();
-            }
-        });
     }
 
     @AfterEach
@@ -66,11 +64,9 @@ final class DeletedDirectoryTest {
     }
 
     @Test
-    void remoteDirectoryDeletionIsAppliedAtomically() throws IOException {
-        afterRename = () -> assertThat(directory).doesNotExist();
+    void filesOfADeletedDirectoryGoToTheHistory() throws IOException {
         peerDeletesAll();
         solo.awaitSettled();
-        assertThat(renames).isOne();
         assertThat(directory).doesNotExist();
         assertThat(solo.names("history"))
                 .as("the deleted files are kept in the history")
@@ -82,7 +78,6 @@ final class DeletedDirectoryTest {
         Files.writeString(directory.resolve("new"), "mine");
         peerDeletesAll();
         solo.awaitSettled();
-        assertThat(renames).isZero();
         assertThat(solo.files()).containsOnlyKeys(".lockstepignore", "d/new");
     }
 
@@ -91,7 +86,6 @@ final class DeletedDirectoryTest {
         Files.writeString(directory.resolve("f7"), "my edit");
         peerDeletesAll();
         solo.awaitSettled();
-        assertThat(renames).isZero();
         assertThat(solo.files()).containsOnlyKeys(".lockstepignore", "d/f7").containsEntry("d/f7", "my edit");
     }
 
@@ -101,7 +95,6 @@ final class DeletedDirectoryTest {
         solo.awaitSettled();
         peerDeletesAll();
         solo.until(() -> !Files.exists(directory.resolve("f0")));
-        assertThat(renames).isZero();
         assertThat(directory.resolve("own.log")).hasContent("mine");
     }
 
@@ -110,30 +103,49 @@ final class DeletedDirectoryTest {
         try (var _ = FileChannel.open(directory.resolve("f7"), StandardOpenOption.WRITE)) {
             peerDeletesAll();
             solo.until(() -> solo.files().size() == 2);
-            assertThat(renames).isZero();
             assertThat(directory.resolve("f7")).hasContent("text 7");
         }
         solo.awaitSettled();
         assertThat(directory).doesNotExist();
     }
 
-    /// The node removes the directory by renaming it out of the folder. A program that has it as its working
-    /// directory can still write to it afterwards.
     @Test
     void deletedDirectoryIsRecreatedIfAProgramConcurrentlyAddsAFile() throws IOException {
-        afterRename = () -> {
-            try (Stream<Path> paths = Files.walk(solo.state)) {
-                Path taken =
-                        paths.filter(path -> path.endsWith("f0")).findFirst().orElseThrow();
-                Files.writeString(taken.resolveSibling("late"), "mine");
-            } catch (IOException failed) {
-                throw new UncheckedIOException(failed);
+        FailPoint.observe(point -> {
+            if (point == FailPoint.PLACING_DELETED) {
+                FailPoint.observe(null);
+                assertThat(Io.succeeds(() -> Files.writeString(directory.resolve("late"), "mine")))
+                        .isTrue();
             }
-        };
+        });
+
         peerDeletesAll();
         solo.awaitSettled();
-        assertThat(renames).isOne();
         assertThat(solo.files()).containsOnlyKeys(".lockstepignore", "d/late");
         assertThat(solo.entry("d/late").content()).isEqualTo(SoloFolder.file("mine"));
+    }
+
+    /// Release 1.2 renamed a deleted directory out of the folder, and emptied it there.
+    @Test
+    void directoryThatAnOlderReleaseWasEmptyingIsRemovedExceptForAnEdit() throws Exception {
+        IndexRecord top = requireNonNull(solo.recorded("d"));
+        Name outside = Name.of(Staging.TREE + "1-1.1");
+        Path tree = Files.move(directory, solo.state.resolve("staged").resolve(outside.toString()));
+        solo.replica()
+                .paths()
+                .trees()
+                .index()
+                .put(top.intending(top.diskName(), top.attributes()).at(new DiskName(Inode.ASIDE, outside)));
+        solo.stop();
+        peerDeletesAll();
+        Files.delete(tree.resolve("f0"));
+        Files.writeString(tree.resolve("f7"), "my edit");
+
+        solo.startAfterKill();
+
+        assertThat(tree).doesNotExist();
+        assertThat(solo.files()).containsOnlyKeys(".lockstepignore", "d/f7").containsEntry("d/f7", "my edit");
+        assertThat(solo.names("history"))
+                .contains(SoloFolder.file("text 8").digest().toString());
     }
 }

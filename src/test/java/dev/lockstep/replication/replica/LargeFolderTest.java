@@ -36,7 +36,7 @@ final class LargeFolderTest {
     private static final int WINDOW = 32;
     private static final int FILES = 10 * WINDOW;
     private static final FolderReplica.Thresholds SMALL_HEAP =
-            new FolderReplica.Thresholds(64, Duration.ofHours(1), WINDOW, WINDOW << 12);
+            new FolderReplica.Thresholds(true, Duration.ofHours(1), WINDOW, WINDOW << 12);
 
     private final FaultyRoot.Faults faults = new FaultyRoot.Faults();
     private final List<String> paths = PeerFiles.paths("uploads", FILES, 20);

@@ -12,7 +12,7 @@ import dev.lockstep.replication.replica.core.OutgoingChanges;
 import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.inbound.BacklogWindow;
-import dev.lockstep.replication.replica.inbound.DeletedTrees;
+import dev.lockstep.replication.replica.inbound.PlacingRuns;
 import dev.lockstep.replication.replica.inbound.Steps;
 import dev.lockstep.replication.replica.outbound.OpenProposals;
 import dev.lockstep.replication.replica.outbound.ProposalGate;
@@ -69,9 +69,6 @@ public final class ReplicaInvariants {
         scans.checkInvariants();
         observation.checkInvariants();
         part(OpenProposals.class).checkInvariants();
-        int awaiting = incoming.inState(RemoteChange.Suspended.AWAITING_DIRECTORY::equals)
-                .size();
-        Invariant.check(awaiting == incoming.awaitingDirectory(), "the delayed removals are counted", awaiting);
         Invariant.check(
                 outgoing.toCompare().equals(waitingFor(Wakeup.PLAN))
                         && outgoing.parked().equals(waitingFor(Wakeup.ORDER)),
@@ -121,10 +118,8 @@ public final class ReplicaInvariants {
             RemoteChange state = incoming.stateOf(id).orElseThrow();
             boolean isWoken = switch (state) {
                 case RemoteChange.Suspended.DOWNLOADING -> part(Steps.class).isFetching();
-                case RemoteChange.Suspended.AWAITING_DIRECTORY -> backlog.restNanos() != TurnTaker.NEVER;
-                case RemoteChange.Suspended.REMOVING -> hasTimer(DeletedTrees.class);
                 case RemoteChange.Suspended.QUEUED ->
-                    (backlog.isPlanDue() || part(Steps.class).isFetching())
+                    (backlog.isPlanDue() || part(Steps.class).isFetching() || hasTimer(PlacingRuns.class))
                             && backlog.queue().size() > 0;
                 case RemoteChange.Ready _, RemoteChange.Held _ -> isPlanExpected() || scans.size() > 0;
                 case DeferredEntries.Deferred _ -> false;
@@ -138,10 +133,9 @@ public final class ReplicaInvariants {
         return backlog.isPlanDue()
                 || !backlog.isComplete()
                 || !observation.isComplete()
-                || backlog.restNanos() != TurnTaker.NEVER
                 || hasTimer(ProposalGate.class)
                 || hasTimer(Steps.class)
-                || hasTimer(DeletedTrees.class)
+                || hasTimer(PlacingRuns.class)
                 || hasTimer(BacklogWindow.class)
                 || part(Steps.class).isFetching()
                 || part(OpenProposals.class).pending() > 0;

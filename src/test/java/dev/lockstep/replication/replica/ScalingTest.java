@@ -89,7 +89,7 @@ final class ScalingTest {
     private static int liveObjectsWithBacklog(Path home, int files) throws Exception {
         SoloFolder solo = new SoloFolder(home);
         try {
-            solo.thresholds = new FolderReplica.Thresholds(64, Duration.ofHours(1), 128, 128 << 12);
+            solo.thresholds = new FolderReplica.Thresholds(true, Duration.ofHours(1), 128, 128 << 12);
             PeerFiles peer = new PeerFiles(solo);
             List<String> paths = PeerFiles.paths("uploads", files, IN_DIRECTORY);
             peer.withheld.addAll(paths);
@@ -106,7 +106,7 @@ final class ScalingTest {
     private static Map<String, Cost> costs(Path home, int files) throws Exception {
         SoloFolder solo = new SoloFolder(home);
         try {
-            solo.thresholds = new FolderReplica.Thresholds(64, Duration.ofHours(1), 128, 128 << 12);
+            solo.thresholds = new FolderReplica.Thresholds(true, Duration.ofHours(1), 128, 128 << 12);
             PeerFiles peer = new PeerFiles(solo);
             List<String> paths = PeerFiles.paths("uploads", files, IN_DIRECTORY);
             solo.start();

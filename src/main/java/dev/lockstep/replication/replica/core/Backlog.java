@@ -14,6 +14,7 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.reconcile.Disk;
 import dev.lockstep.replication.reconcile.Reconciler;
 import dev.lockstep.replication.reconcile.Reconciler.DirtySet;
+import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.reconcile.UpToDate;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Decides when a reconciliation plan is due, and which of the [OutgoingChanges] and [IncomingChanges] it compares.
 /// The transitions that affect both directions are here, too. Only the control loop uses this class.
@@ -43,7 +45,6 @@ public final class Backlog {
     private final int windowMax;
     private final OutgoingChanges outgoing;
     private final IncomingChanges incoming;
-    private final DeletedEntries deleted;
     private final PlacingQueue queue;
     private final List<Runnable> whenComplete = new ArrayList<>();
     /// Caches the catalog entries that commits have changed since the last reconciliation plan. Each value is the
@@ -70,8 +71,7 @@ public final class Backlog {
         this.windowMax = observation.bounds().filesMax();
         this.outgoing = outgoing;
         this.incoming = new IncomingChanges(observation.bounds());
-        this.deleted = new DeletedEntries(incoming, index, observation.bounds());
-        this.queue = new PlacingQueue(incoming, observation.bounds());
+        this.queue = new PlacingQueue(incoming, index, observation.bounds());
         this.clock = clock;
     }
 
@@ -87,10 +87,6 @@ public final class Backlog {
         return queue;
     }
 
-    public DeletedEntries deleted() {
-        return deleted;
-    }
-
     /// Returns the maximum number of entries that one reconciliation plan should cover.
     public int windowMax() {
         return windowMax;
@@ -99,31 +95,51 @@ public final class Backlog {
     // --- additions ---
 
     /// Adds the entries that a commit has changed.
-    public void committed(Applied commit, boolean isOwn) {
+    public void committed(Applied commit) {
         incoming.committed(commit, isComplete(), clock.getAsLong());
-        if (!isOwn) {
-            deleted.take(commit, clock.getAsLong());
+    }
+
+    /// Queues the changes of a commit that may be plain, and requests a plan for the others. Call this after [#settle],
+    /// so that only entries that have to be written are left.
+    public void schedule(Applied commit, boolean isFromFolder, AgreedPaths paths) {
+        if (isInCatalog(commit)) {
+            queue.take(commit, isFromFolder, paths, clock.getAsLong());
         }
-        isPlanDue = true;
+        isPlanDue |= isAnyUnqueued();
     }
 
-    /// Queues the bulk work of a commit. Call this after [#settle], so that only files that have to be written
-    /// are left.
-    public void schedule(Applied commit, AgreedPaths paths) {
-        queue.take(commit, paths, clock.getAsLong());
+    /// Returns false on a witness node, because its replica uses a separate, empty catalog.
+    private boolean isInCatalog(Applied commit) {
+        return commit.logIndex() <= catalog.appliedIndex();
     }
 
-    /// Removes a file from the backlog if a step has brought it up to date, so that no plan has to confirm that.
+    private boolean isAnyUnqueued() {
+        return incoming.isAnyUnqueued()
+                || !outgoing.toCompare().isEmpty()
+                || !outgoing.parked().isEmpty();
+    }
+
+    /// Records that queued changes were placed without a plan. Other changes may have been waiting for them.
+    public void placedRuns() {
+        queue.forgetPlaced();
+        isPlanDue |= isAnyUnqueued();
+        if (!isPlanDue) {
+            committed.clear();
+        }
+    }
+
+    /// Removes an entry from the backlog if a step has brought it up to date, so that no plan has to confirm that.
     ///
-    /// @param before the file that had the entry before the step
-    public void settle(Inode before, Entry entry) {
-        IndexRecord record = index.main(entry.id());
-        if (record != null
-                && !observation.isDiffering(before)
-                && index.of(entry.id()).size() == 1
-                && UpToDate.isOnDisk(record, entry, index, observation, outgoing)) {
-            outgoing.finished(before);
-            incoming.finished(entry.id());
+    /// @param entry null if the entry was deleted
+    public void settle(EntryId id, @Nullable Entry entry, Step step) {
+        List<IndexRecord> records = index.of(id);
+        Inode before = step instanceof Step.OnItem one ? one.item().inode() : null;
+        boolean isUpToDate = entry == null
+                ? records.isEmpty()
+                : records.size() == 1 && UpToDate.isOnDisk(records.getFirst(), entry, index, observation, outgoing);
+        if (isUpToDate && (before == null || !observation.isDiffering(before))) {
+            Optional.ofNullable(before).ifPresent(outgoing::finished);
+            incoming.finished(id);
         }
     }
 
@@ -263,12 +279,13 @@ public final class Backlog {
 
     /// Makes the next plan include an entry, if it is deferred.
     public void load(EntryId id) {
-        queue.release(id);
+        isPlanDue |= queue.release(id);
         isPlanDue |= incoming.load(id);
     }
 
-    /// Makes the next plan include a deferred directory, unless it is known to be blocked.
+    /// Makes the next plan include a queued or deferred directory, unless it is known to be blocked.
     public void loadDirectory(EntryId id) {
+        isPlanDue |= queue.release(id);
         DeferredEntries.Deferred directory = incoming.deferred().get(id);
         if (directory != null
                 && directory.refusal().isEmpty()
@@ -311,11 +328,6 @@ public final class Backlog {
 
     // --- plans ---
 
-    /// Returns the nanoseconds until [DeletedEntries] needs a plan.
-    public long restNanos() {
-        return deleted.restNanos(clock.getAsLong());
-    }
-
     /// Returns whether missing files are queued whose deletions can be proposed now.
     public boolean hasMissed() {
         return outgoing.hasMissing()
@@ -323,7 +335,7 @@ public final class Backlog {
                 && outgoing.toCompare().size() < windowMax + observation.items();
     }
 
-    /// Chooses the missing files and the deleted entries that the next reconciliation plan covers. Missing files
+    /// Chooses the missing files and the queued changes that the next reconciliation plan covers. Missing files
     /// are postponed until the scan has ended, because their deletion cannot be proposed earlier.
     ///
     /// @param hasCapacity whether more deletions may be proposed
@@ -337,9 +349,6 @@ public final class Backlog {
         postponeMissing();
         if (hasCapacity && hasMissed()) {
             outgoing.resumeMissing(Math.max(1, windowMax / 8));
-        }
-        if (deleted.release(clock.getAsLong())) {
-            requestComparison();
         }
     }
 
@@ -409,7 +418,7 @@ public final class Backlog {
         left.entries().forEach(queue::release);
         outgoing.compared(left.files());
         incoming.compared(left.entries());
-        queue.planned();
+        queue.forgetPlaced();
         isPlanDue = false;
         isPlanPostponed = false;
     }
@@ -427,10 +436,9 @@ public final class Backlog {
     }
 
     /// Records that the control loop has received a commit, see [#handledIndex]. Also caches the catalog entries
-    /// that the commit has changed, so that reconciliation does not have to read them again. Nothing is cached on
-    /// a witness node, because its replica uses a separate, empty catalog.
+    /// that the commit has changed, so that reconciliation does not have to read them again.
     public void handled(Applied commit) {
-        boolean isNext = commit.logIndex() > handledIndex && commit.logIndex() <= catalog.appliedIndex();
+        boolean isNext = commit.logIndex() > handledIndex && isInCatalog(commit);
         if (!isNext || committed.size() > ADMITTED_CHANGES_MAX) {
             handled(commit.logIndex());
             return;
@@ -460,10 +468,7 @@ public final class Backlog {
     public Set<EntryId> lacking(Set<EntryId> entries, long logIndex) {
         Set<EntryId> left = new HashSet<>(entries);
         if (handledIndex >= logIndex && isComplete()) {
-            left.removeIf(id -> !incoming.contains(id)
-                    && !(deleted.hasUnlisted()
-                            && index.main(id) != null
-                            && catalog.read(view -> view.entry(id) == null)));
+            left.removeIf(id -> !incoming.contains(id));
         }
         return left;
     }

@@ -2,6 +2,7 @@ package dev.lockstep.replication.replica.core;
 
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.OperationId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
@@ -12,7 +13,9 @@ import dev.lockstep.replication.replica.core.RemoteChange.Held;
 import dev.lockstep.replication.replica.core.RemoteChange.Since;
 import dev.lockstep.replication.replica.core.RemoteChange.Suspended;
 import dev.lockstep.replication.scan.observed.HeapBounds;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -36,8 +39,7 @@ public final class IncomingChanges {
     private final int windowMax;
     private final DeferredEntries deferred;
     private final CommitPositions positions = new CommitPositions();
-    private int awaitingDirectory;
-    private int deleted;
+    private int queued;
     /// Whether the backlog has outgrown the window, and still has entries from a full comparison with the catalog.
     private boolean hasOverflowed;
 
@@ -48,6 +50,8 @@ public final class IncomingChanges {
         private @Nullable Range range;
         /// Whether the folder may lack unknown commits, which are older than `since`.
         private boolean hasMissedCommits;
+        /// Whether a plan has compared the entry since its last commit or suspension.
+        private boolean isCompared;
 
         private long indexBefore() {
             return since == null || hasMissedCommits ? 0 : since.logIndex() - 1;
@@ -75,9 +79,7 @@ public final class IncomingChanges {
                     deletions,
                     before == null ? null : before.range,
                     isComplete && before == null && !wasDeferred);
-            if (isDeleted(entry.state) && commit.entries().containsKey(id)) {
-                set(entry, READY);
-            }
+            entry.isCompared = false;
             entry.since = wasDeferred || entry.since != null ? entry.since : now;
         }
     }
@@ -100,7 +102,7 @@ public final class IncomingChanges {
     /// A plan has compared the entries that are not suspended, and those in `left` still differ.
     void compared(Set<EntryId> left) {
         window.entrySet().removeIf(one -> !(one.getValue().state instanceof Suspended) && !left.contains(one.getKey()));
-        left.forEach(this::changed);
+        left.forEach(id -> record(id).isCompared = true);
     }
 
     /// Replaces the verdicts of the previous plan.
@@ -161,6 +163,7 @@ public final class IncomingChanges {
 
     void load(Deferred entry) {
         Pending pending = record(entry.id());
+        pending.isCompared = false;
         pending.since = entry.since().orElse(null);
         pending.hasMissedCommits |= pending.since == null;
         pending.range = pending.range != null
@@ -173,14 +176,9 @@ public final class IncomingChanges {
     }
 
     private void set(Pending entry, RemoteChange state) {
-        deleted += (isDeleted(state) ? 1 : 0) - (isDeleted(entry.state) ? 1 : 0);
-        awaitingDirectory -= entry.state == Suspended.AWAITING_DIRECTORY ? 1 : 0;
-        awaitingDirectory += state == Suspended.AWAITING_DIRECTORY ? 1 : 0;
+        queued += (state == Suspended.QUEUED ? 1 : 0) - (entry.state == Suspended.QUEUED ? 1 : 0);
         entry.state = state;
-    }
-
-    private static boolean isDeleted(RemoteChange state) {
-        return state == Suspended.AWAITING_DIRECTORY || state == Suspended.REMOVING;
+        entry.isCompared = false;
     }
 
     // --- queries ---
@@ -211,13 +209,32 @@ public final class IncomingChanges {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// Returns the number of entries that are suspended because they belong to a deleted tree.
-    public int inDeletedTrees() {
-        return deleted;
+    /// The entries that are not in the [PlacingQueue].
+    ///
+    /// @param comparedIndex the log index up to which a plan has compared all of them
+    /// @param isCatchingUp whether some have no verdict of the ordering rules, because they are deferred or are
+    ///     being downloaded out of order
+    public record Unqueued(long comparedIndex, List<Held> held, boolean isCatchingUp) {}
+
+    public Unqueued unqueued() {
+        long comparedIndex = Long.MAX_VALUE;
+        List<Held> held = new ArrayList<>();
+        boolean isCatchingUp = !deferred.isEmpty();
+        for (Pending entry :
+                isAnyUnqueued() ? window.tailMap(EntryId.ROOT, false).values() : List.<Pending>of()) {
+            isCatchingUp |= entry.state == Suspended.DOWNLOADING;
+            if (entry.state != Suspended.QUEUED && !entry.isCompared) {
+                comparedIndex = Math.min(comparedIndex, entry.indexBefore());
+            }
+            if (entry.state instanceof Held one) {
+                held.add(one);
+            }
+        }
+        return new Unqueued(comparedIndex, held, isCatchingUp);
     }
 
-    public int awaitingDirectory() {
-        return awaitingDirectory;
+    boolean isAnyUnqueued() {
+        return size() > queued;
     }
 
     public DeferredEntries deferred() {
@@ -240,6 +257,11 @@ public final class IncomingChanges {
     public @Nullable Since since(EntryId id) {
         Pending entry = window.get(id);
         return entry == null ? null : entry.since;
+    }
+
+    /// Returns the node that has made the earliest pending change of the entry, if that is known.
+    public Optional<NodeId> origin(EntryId id) {
+        return Optional.ofNullable(since(id)).flatMap(Since::node);
     }
 
     /// Returns whether the folder may lack commits of the entry that are older than [#since].

@@ -8,6 +8,7 @@ import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Applied;
+import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.replication.order.BulkWork;
 import dev.lockstep.replication.order.Completion;
 import dev.lockstep.replication.order.OrderRules;
@@ -25,145 +26,203 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/// Hands the files of committed bulk work to the plans in slices, in commit order. A turn of the control loop thus
-/// stays short, each file is planned once, and later commits can be received. Changes in quiet directories are not
-/// queued, and `OrderRules` decides whether they pass the queued files. Only the control loop uses this class.
+/// The committed changes that may be plain, in log order. They are placed from the head of the queue, one slice in each
+/// turn, so that later commits can be received. If the head is *stalled*, a plan gets the next slice instead. Only the
+/// control loop uses this class.
 ///
-/// A file leaves the queue early if another commit changes it or renames a directory. The paths and positions of the
-/// queued files therefore stay valid.
+/// A save beside other work is not queued, and `OrderRules` decides whether it passes the queue. A change leaves the
+/// queue early if another commit changes its entry or renames a directory. The paths and positions of the queued
+/// changes therefore stay valid.
 public final class PlacingQueue {
     /// A commit with so few changes is a save, even inside a busy tree, because its node has sent it ahead.
     private static final int SAVES_MAX = 4;
 
+    /// One change in the log may create or delete several levels of directories.
+    private static final Comparator<QueuedChange> LOG_ORDER = Comparator.comparing(QueuedChange::position)
+            .thenComparingInt(change -> change.entry() == null
+                    ? -change.path().depth()
+                    : change.path().depth())
+            .thenComparing(QueuedChange::id);
+
     private final IncomingChanges incoming;
+    private final FolderIndex index;
     private final int sliceMax;
     private final BulkWork bulk;
-    private final Map<EntryId, QueuedFile> files = new HashMap<>();
-    private final NavigableSet<QueuedFile> inOrder = new TreeSet<>(Comparator.comparing(QueuedFile::position)
-            .thenComparing(file -> file.entry().id()));
+    private final Map<EntryId, QueuedChange> changes = new HashMap<>();
+    private final NavigableSet<QueuedChange> inOrder = new TreeSet<>(LOG_ORDER);
     private final Set<EntryId> saves = new HashSet<>();
     private OptionalLong bulkSinceNanos = OptionalLong.empty();
     private long inlineBytes;
+    private boolean isStalled;
     private boolean hasNewSave;
     private boolean hasYielded;
 
-    /// @param hasNewContent false if the commit has changed only attributes
+    /// @param entry null if the entry was deleted
+    /// @param hasNewContent whether the change creates or edits a file
     /// @param inlineBytes the size of the content if it is in memory
-    public record QueuedFile(
-            Entry entry, RelativePath path, Completion position, boolean hasNewContent, int inlineBytes) {
-        private static QueuedFile of(Entry entry, RelativePath path, Applied commit) {
+    public record QueuedChange(
+            EntryId id,
+            @Nullable Entry entry,
+            RelativePath path,
+            Completion position,
+            boolean hasNewContent,
+            int inlineBytes) {
+        private static QueuedChange of(Entry entry, RelativePath path, Applied commit) {
             boolean isNew = entry.revision().logIndex() == commit.logIndex();
-            return new QueuedFile(
+            return new QueuedChange(
+                    entry.id(),
                     entry,
                     path,
                     Completion.inLog(isNew ? entry.revision() : entry.changed()),
-                    isNew,
+                    isNew && entry.content() instanceof Content.File,
                     isNew ? entry.content().inlineBytes() : 0);
         }
     }
 
-    PlacingQueue(IncomingChanges incoming, HeapBounds bounds) {
+    PlacingQueue(IncomingChanges incoming, FolderIndex index, HeapBounds bounds) {
         this.incoming = incoming;
+        this.index = index;
         this.sliceMax = bounds.sliceMax();
         this.bulk = new BulkWork(bounds.filesMax() / 8);
     }
 
-    /// Queues the files of a commit that belong to bulk work. Call this after [IncomingChanges#committed].
-    void take(Applied commit, AgreedPaths paths, long nowNanos) {
+    /// Queues the changes of a commit, unless they may have to pass other work. Call this after
+    /// [IncomingChanges#committed].
+    ///
+    /// @param isFromFolder whether the changes were made in this folder, so that there is nothing plain to place
+    void take(Applied commit, boolean isFromFolder, AgreedPaths paths, long nowNanos) {
         commit.touched().forEach(this::release);
         if (commit.moved().stream()
                 .map(commit.entries()::get)
                 .anyMatch(entry -> entry != null && entry.content().isDirectory())) {
             releaseIf(_ -> true);
         }
-        if (commit.touched().size() <= Math.min(SAVES_MAX, sliceMax)) {
-            hasNewSave |= saves.addAll(commit.touched());
-            return;
-        }
-        List<QueuedFile> written = commit.entries().values().stream()
-                .filter(entry -> entry.content() instanceof Content.File
-                        && incoming.indexBefore(entry.id()) == commit.logIndex() - 1)
-                .sorted(Comparator.comparing(Entry::changed))
-                .flatMap(entry -> paths.of(entry).map(path -> QueuedFile.of(entry, path, commit)).stream())
+        List<EntryId> fresh = commit.touched().stream()
+                .filter(id -> incoming.indexBefore(id) == commit.logIndex() - 1)
                 .toList();
-        written.forEach(file -> bulk.count(file.path(), nowNanos));
-        bulkSinceNanos = bulkSinceNanos.isPresent() ? bulkSinceNanos : bulk.sinceNanos();
-        // A name that the commit has freed must be filled without a delay.
-        if (commit.moved().isEmpty() && commit.entries().keySet().containsAll(commit.touched())) {
-            written.stream()
-                    .filter(file -> bulk.contains(file.path(), nowNanos))
+        boolean isQuiet = incoming.size() == size() + fresh.size() && (size() == 0 || bulkSinceNanos.isEmpty());
+        boolean isSave = commit.touched().size() <= Math.min(SAVES_MAX, sliceMax);
+        List<QueuedChange> found = fresh.stream()
+                .filter(_ -> !isFromFolder && (isQuiet || !isSave))
+                .flatMap(id -> describe(id, commit, paths).stream())
+                .sorted(LOG_ORDER)
+                .toList();
+        if (isSave) {
+            hasNewSave |= saves.addAll(commit.touched()) && (isFromFolder || !isQuiet);
+        } else {
+            found.forEach(change -> bulk.count(change.path(), nowNanos));
+            bulkSinceNanos = bulkSinceNanos.isPresent() ? bulkSinceNanos : bulk.sinceNanos();
+        }
+        if (!mayReuseNames(commit)) {
+            found.stream()
+                    .filter(change -> isQuiet || bulk.contains(change.path(), nowNanos))
                     .forEach(this::add);
         }
     }
 
-    /// Queues a new file that a plan has not reached, because many others are waiting for their downloads.
-    public void putBack(Entry entry, PendingChange<?> change) {
-        add(new QueuedFile(entry, change.path(), change.span().last(), true, 0));
+    /// Returns whether the commit may have given a name to another entry. Such a name must be filled without a delay.
+    private static boolean mayReuseNames(Applied commit) {
+        return !commit.moved().isEmpty()
+                || !(commit.entries().isEmpty()
+                        || commit.entries().size() == commit.touched().size());
     }
 
-    private void add(QueuedFile file) {
-        release(file.entry().id());
-        RemoteChange state = incoming.stateOf(file.entry().id()).orElse(null);
+    /// Returns empty for a new symlink, which has to wait for its target.
+    private Optional<QueuedChange> describe(EntryId id, Applied commit, AgreedPaths paths) {
+        Entry entry = commit.entries().get(id);
+        if (entry != null) {
+            return entry.content() instanceof Content.Symlink
+                    ? Optional.empty()
+                    : paths.of(entry).map(path -> QueuedChange.of(entry, path, commit));
+        }
+        Completion position = Completion.inLog(
+                incoming.range(id, () -> null, commit.logIndex()).last());
+        return Optional.ofNullable(index.main(id))
+                .map(index::path)
+                .map(path -> new QueuedChange(id, null, path, position, false, 0));
+    }
+
+    /// Queues a new file that a plan has not reached, because many others are waiting for their downloads.
+    public void putBack(Entry entry, PendingChange<?> change) {
+        add(new QueuedChange(entry.id(), entry, change.path(), change.span().last(), true, 0));
+    }
+
+    private void add(QueuedChange change) {
+        release(change.id());
+        RemoteChange state = incoming.stateOf(change.id()).orElse(null);
         if ((state instanceof RemoteChange.Ready || state instanceof RemoteChange.Held)
-                && !FolderRules.FILES.contains(file.path().name())) {
-            incoming.suspend(file.entry().id(), QUEUED);
-            files.put(file.entry().id(), file);
-            inOrder.add(file);
-            inlineBytes += file.inlineBytes();
+                && !FolderRules.FILES.contains(change.path().name())) {
+            incoming.suspend(change.id(), QUEUED);
+            changes.put(change.id(), change);
+            inOrder.add(change);
+            inlineBytes += change.inlineBytes();
         }
     }
 
-    /// Adds the next slice to the coming plan. A new save gets a plan to itself, but never twice in a row.
+    /// Returns the next slice, as far as it was committed up to `logIndex`. The changes stay in the queue.
+    public List<QueuedChange> slice(long logIndex) {
+        return inOrder.stream()
+                .limit(sliceMax)
+                .takeWhile(change -> change.position().sequence() <= logIndex)
+                .toList();
+    }
+
+    /// Sets whether the head of the queue needs a plan.
+    public void setStalled(boolean isNow) {
+        isStalled = isNow;
+    }
+
+    /// Adds the next slice of a stalled queue to the coming plan. A new save gets a plan to itself, but never twice in
+    /// a
+    /// row.
     void releaseSlice() {
         hasYielded = hasNewSave && !hasYielded;
         hasNewSave = false;
-        for (int i = 0; i < sliceMax && !hasYielded && !files.isEmpty(); i++) {
-            release(inOrder.first().entry().id());
+        for (int i = 0; i < sliceMax && isStalled && !hasYielded && !changes.isEmpty(); i++) {
+            release(inOrder.first().id());
         }
+        isStalled = false;
     }
 
     /// Forgets the entries that have been written.
-    void planned() {
+    void forgetPlaced() {
         saves.retainAll(incoming.window());
         bulkSinceNanos = incoming.size() < sliceMax / 2 ? OptionalLong.empty() : bulkSinceNanos;
     }
 
-    /// Adds files to the next plan ahead of their turn, and returns whether there were any.
+    /// Adds changes to the next plan ahead of their turn, and returns whether there were any.
     public boolean releaseIf(Predicate<RelativePath> isNeeded) {
-        List<QueuedFile> needed =
-                inOrder.stream().filter(file -> isNeeded.test(file.path())).toList();
-        needed.forEach(file -> release(file.entry().id()));
+        List<QueuedChange> needed =
+                inOrder.stream().filter(change -> isNeeded.test(change.path())).toList();
+        needed.forEach(change -> release(change.id()));
         return !needed.isEmpty();
     }
 
-    void release(EntryId id) {
-        QueuedFile file = files.remove(id);
-        if (file != null) {
-            inlineBytes -= file.inlineBytes();
-            inOrder.remove(file);
+    /// Takes an entry out of the queue, and returns whether it was queued. Unless the caller places it, a plan does.
+    public boolean release(EntryId id) {
+        QueuedChange change = changes.remove(id);
+        if (change != null) {
+            inlineBytes -= change.inlineBytes();
+            inOrder.remove(change);
             boolean _ = incoming.resume(id, QUEUED);
         }
+        return change != null;
     }
 
     /// Returns the queued files that the ordering rules have to know. For later files, the earliest new content
     /// of each directory and node is enough. A deletion may also have to wait for any skipped version.
-    public List<QueuedFile> predecessors(boolean ofDeletion) {
-        Map<Optional<NodeId>, Set<EntryId>> seen = new HashMap<>();
+    public List<QueuedChange> predecessors(boolean ofDeletion) {
+        Map<Optional<NodeId>, Set<RelativePath>> seen = new HashMap<>();
         return inOrder.stream()
-                .filter(file -> {
-                    EntryId id = file.entry().id();
-                    return file.hasNewContent()
-                            && incoming.is(id, QUEUED)
-                            && ((ofDeletion
-                                            && incoming.indexBefore(id)
-                                                    < file.position().sequence() - 1)
-                                    || seen.computeIfAbsent(
-                                                    Optional.ofNullable(incoming.since(id))
-                                                            .flatMap(RemoteChange.Since::node),
-                                                    _ -> new HashSet<>())
-                                            .add(file.entry().parent()));
-                })
+                .filter(file -> file.hasNewContent()
+                        && incoming.is(file.id(), QUEUED)
+                        && ((ofDeletion
+                                        && incoming.indexBefore(file.id())
+                                                < file.position().sequence() - 1)
+                                || seen.computeIfAbsent(incoming.origin(file.id()), _ -> new HashSet<>())
+                                        .add(file.path().parent())))
                 .toList();
     }
 
@@ -180,8 +239,13 @@ public final class PlacingQueue {
         return saves.contains(id);
     }
 
+    /// Returns whether a change is queued that was committed up to `logIndex`.
+    public boolean hasAnyUpTo(long logIndex) {
+        return !inOrder.isEmpty() && inOrder.first().position().sequence() <= logIndex;
+    }
+
     public int size() {
-        return files.size();
+        return changes.size();
     }
 
     /// Returns the size of the contents that the queued files keep in memory.

@@ -25,11 +25,7 @@ public sealed interface RemoteChange
     enum Suspended implements RemoteChange {
         /// The content is being downloaded, and no other file waits for it.
         DOWNLOADING,
-        /// The entry was deleted, and its directory is about to be deleted too, see [DeletedEntries].
-        AWAITING_DIRECTORY,
-        /// The entry's deleted directory has left the folder, and its files are being moved to the history.
-        REMOVING,
-        /// The entry is part of bulk work, and waits for its turn in the [PlacingQueue].
+        /// The entry waits for its turn in the [PlacingQueue].
         QUEUED
     }
 

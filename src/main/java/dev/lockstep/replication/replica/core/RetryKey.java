@@ -34,7 +34,6 @@ public sealed interface RetryKey {
             case Step.Create(Entry entry, var _) -> of(entry.id());
             case Step.Replace(Item _, Entry by, boolean _) -> of(by.id());
             case Step.OnItem one -> of(one.item().inode());
-            case Step.RemoveTree tree -> of(tree.top().inode());
             case Step.Rebase _, Step.Forget _, Step.Propose _ ->
                 throw new IllegalArgumentException("this kind of reconciliation step cannot be retried: " + step);
         };

@@ -142,7 +142,7 @@ public final class BacklogWindow implements TurnTaker {
     }
 
     private int size() {
-        return incoming.window().size() - incoming.inDeletedTrees();
+        return incoming.window().size();
     }
 
     private void deferLatest() {
@@ -170,10 +170,7 @@ public final class BacklogWindow implements TurnTaker {
     /// Returns the backlog entries that may be moved from memory to disk, earliest first. An entry with a local
     /// change has to stay in memory, so that the change is still proposed.
     private List<Position> deferrable() {
-        return incoming
-                .inState(state ->
-                        state != RemoteChange.Suspended.AWAITING_DIRECTORY && state != RemoteChange.Suspended.REMOVING)
-                .stream()
+        return incoming.window().stream()
                 .filter(id -> !id.equals(EntryId.ROOT))
                 .filter(id ->
                         trees.index().of(id).stream().map(IndexRecord::inode).allMatch(this::isUnchanged))

@@ -6,8 +6,6 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.HeapBudget;
-import dev.lockstep.base.model.NodeId;
-import dev.lockstep.base.model.OperationId;
 import dev.lockstep.cluster.catalog.Applied;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.index.FolderIndex;
@@ -23,7 +21,6 @@ import dev.lockstep.replication.replica.outbound.OpenProposals;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -37,12 +34,11 @@ import org.slf4j.LoggerFactory;
 /// [#close], and only the control loop calls the remaining methods.
 public final class CommitIntake {
     private static final int BYTES_MAX = HeapBudget.COMMITS.bytes();
-    /// The maximum number of new or changed entries between two plans, so that one plan can write them all.
+    /// The maximum number of changes between two turns, so that one plan can write them all.
     private static final int WRITES_MAX = 1024;
 
     private static final Logger log = LoggerFactory.getLogger(CommitIntake.class);
 
-    private final NodeId node;
     private final FolderIndex index;
     private final Observation observation;
     private final ContentStore contents;
@@ -60,13 +56,8 @@ public final class CommitIntake {
     private volatile @Nullable Thread loopThread;
 
     public CommitIntake(
-            NodeId node,
-            FolderTrees trees,
-            ContentStore contents,
-            OpenProposals proposals,
-            StepRetries retries,
-            Executor loop) {
-        this.node = node;
+            FolderTrees trees, ContentStore contents, OpenProposals proposals, StepRetries retries, Executor loop) {
+
         this.index = trees.index();
         this.observation = trees.observation();
         this.contents = contents;
@@ -85,7 +76,7 @@ public final class CommitIntake {
         int bytes = Backlog.ENTRY_BYTES * (1 + applied.touched().size())
                 + applied.contents().values().stream().mapToInt(Bytes::size).sum();
         long weight = Math.max(
-                bytes, (long) BYTES_MAX / WRITES_MAX * applied.entries().size());
+                bytes, (long) BYTES_MAX / WRITES_MAX * applied.touched().size());
         int permits = Thread.currentThread().equals(loopThread) ? 0 : Math.clamp(weight, 0, BYTES_MAX);
         applied.contents().forEach((digest, content) -> contents.inline().add(digest, content, applied.logIndex()));
         loop.execute(() -> {
@@ -103,7 +94,8 @@ public final class CommitIntake {
         admit(takenBytes);
     }
 
-    /// Like [#admitAll], after a plan. Keeps as many permits as are needed for the queued files to stay in
+    /// Like [#admitAll], after a plan or a slice of runs. Keeps as many permits as are needed for the queued files to
+    /// stay in
     /// memory.
     public void admitMore() {
         long surplus = backlog.queue().inlineBytes() + BYTES_MAX - HeapBudget.INCOMING_CONTENTS.bytes();
@@ -132,14 +124,14 @@ public final class CommitIntake {
         }
         // The commit has changed these entries, so writes that failed before may succeed now.
         applied.touched().forEach(id -> retries.renew(RetryKey.of(id)));
-        backlog.committed(applied, applied.operation().map(OperationId::node).equals(Optional.of(node)));
+        backlog.committed(applied);
         try (var _ = contents.stay()) {
             keepSuperseded(applied, decided);
             spill(contents);
         }
         backlog.handled(applied);
         backlog.settle(decided, applied);
-        backlog.schedule(applied, agreed);
+        backlog.schedule(applied, !decided.isEmpty(), agreed);
     }
 
     /// Keeps files that another node has deleted while a user was moving their directory on this node. Each such

@@ -196,9 +196,7 @@ public final class PlacingOrder {
         /// @param lacksContent checks whether a file in an ordered directory still has to be downloaded. If
         ///     so, the other changes in the same [OrderPass.Batch] wait too
         List<OrderPass.Turn<Lacking>> sort(Function<PendingChange<Lacking>, Optional<HoldReason>> lacksContent) {
-            // The delayed removals of files in a deleted directory matter only to changes in ordered
-            // directories. Add those removals to the pending changes only if a change in an ordered directory
-            // is pending.
+            // Suspended entries matter only to deletions and to changes in ordered directories.
             incoming.inState(state -> !(state instanceof Suspended) || (hasDeletion && state == Suspended.DOWNLOADING))
                     .forEach(this::addWithoutStep);
             Set<RelativePath> ordered = pending.stream()
@@ -236,8 +234,7 @@ public final class PlacingOrder {
         private void addWithoutStep(EntryId id) {
             boolean isOfInterest = !id.equals(EntryId.ROOT)
                     && (hasDeletion || !incoming.is(id, Suspended.DOWNLOADING))
-                    && !incoming.is(id, Suspended.QUEUED)
-                    && !incoming.is(id, Suspended.REMOVING);
+                    && !incoming.is(id, Suspended.QUEUED);
             if (isOfInterest && described.add(id)) {
                 changes.describe(
                                 new Lacking(id, changes.entry(id), trees.index().main(id), null))
@@ -326,10 +323,9 @@ public final class PlacingOrder {
             nextNanos = retryAt.isPresent()
                     ? OptionalLong.of(retryAt.getAsLong() + (PAUSE + 1) * (nowNanos - begunNanos))
                     : retryAt;
-            boolean isComplete = trees.observation().isComplete()
-                    && incoming.awaitingDirectory() == 0
-                    && trees.backlog().queue().size() == 0
-                    && !hasReleased;
+            boolean isComplete =
+                    trees.observation().isComplete() && trees.backlog().queue().size() == 0 && !hasReleased;
+
             return unplanned.update(withoutStep, isComplete, isComplete && isQuiet, nowNanos) || hasReleased;
         }
     }

@@ -126,8 +126,8 @@ final class RemoteChangeFacts {
     }
 
     /// Describes a queued file, which stands for the later ones in its directory.
-    PendingChange<Lacking> describe(PlacingQueue.QueuedFile file) {
-        Lacking lacking = new Lacking(file.entry().id(), file.entry(), null, null);
+    PendingChange<Lacking> describe(PlacingQueue.QueuedChange file) {
+        Lacking lacking = new Lacking(file.id(), file.entry(), null, null);
         return new PendingChange<>(
                 lacking,
                 ChangeKind.EDIT,
@@ -230,7 +230,7 @@ final class RemoteChangeFacts {
         // A new directory has to be created before the files in it. Ignore later renames of the directory,
         // because their log position would sort the directory after its files.
         Revision last = entry != null && kind == ChangeKind.NEW_DIRECTORY ? entry.revision() : range.last();
-        Optional<NodeId> origin = since == null ? Optional.empty() : since.node();
+        Optional<NodeId> origin = backlog.incoming().origin(id);
         // A file that stands in for a deleted predecessor has been outdated since an unknown position.
         boolean isOutdated =
                 lacking.record() != null && lacking.record().revision().equals(Revision.OUTDATED);

@@ -196,7 +196,7 @@ public final class StepOutcomes {
             case Step.Exchange one ->
                 Stream.of(one.item().diskName(), one.other().diskName());
             case Step.OnItem one -> Stream.of(one.item().diskName());
-            case Step.RemoveTree _, Step.Rebase _, Step.Forget _, Step.Propose _ -> Stream.empty();
+            case Step.Rebase _, Step.Forget _, Step.Propose _ -> Stream.empty();
         };
         return names.anyMatch(one -> one.directory().equals(Inode.ROOT) && FolderRules.FILES.contains(one.name()));
     }

@@ -4,7 +4,6 @@ import dev.lockstep.base.failure.ErrorCode;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
-import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FolderIndex;
@@ -12,9 +11,6 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.kind.StepResult;
-import dev.lockstep.replication.materialize.Materializer;
-import dev.lockstep.replication.materialize.NewEntries;
-import dev.lockstep.replication.materialize.RemovedTrees;
 import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.OrderPass;
 import dev.lockstep.replication.order.PendingChange;
@@ -36,11 +32,8 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /// Runs the steps of a reconciliation plan that change the folder or the folder index. Also requests a new plan
 /// when failed steps are due for a retry. Only the control loop uses this class.
@@ -57,52 +50,39 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
     private final Owners owners;
     private final Backlog backlog;
     private final AgreedPaths agreed;
-    private final Materializer materializer;
+    private final Placer placer;
     private final PlacingOrder order;
     private final StepRetries retries;
 
     private final NeededContents needed;
     private final Fetches fetches;
     private final StepOutcomes outcomes;
-    private final Shortcuts shortcuts;
 
     private long replacedDirectories;
     private long restNanos;
     private boolean isBehind;
 
-    /// The settings for two optimizations: not listing a directory that was just created, and removing a large
-    /// directory with one rename.
-    public record Shortcuts(Predicate<RelativePath> watchEmpty, int wholeTreeFilesMin) {}
-
-    public Steps(
-            FolderTrees trees,
-            Materializer materializer,
-            PlacingOrder order,
-            NeededContents needed,
-            StepOutcomes outcomes,
-            Shortcuts shortcuts) {
+    public Steps(FolderTrees trees, Placer placer, PlacingOrder order, NeededContents needed) {
         this.index = trees.index();
         this.observation = trees.observation();
         this.owners = trees.disk().owners();
         this.backlog = trees.backlog();
         this.agreed = trees.agreed();
-        this.materializer = materializer;
+        this.placer = placer;
         this.order = order;
 
         this.retries = needed.retries();
         this.needed = needed;
         this.fetches = needed.fetches();
-        this.outcomes = outcomes;
-        this.shortcuts = shortcuts;
+        this.outcomes = placer.outcomes();
     }
 
     /// Requests a reconciliation plan if a step that failed or was held back is due for a retry, or if
-    /// downloaded or queued files are waiting to be written to the folder.
+    /// downloaded files are waiting to be written to the folder.
     @Override
     public void step(long nowNanos) {
         restNanos = Math.min(retries.restNanos(), order.restNanos());
-        backlog.requestPlanIf(
-                restNanos == 0 || fetches.isWaitingForPlan() || (backlog.queue().size() > 0 && !isAwaitingDownloads()));
+        backlog.requestPlanIf(restNanos == 0 || fetches.isWaitingForPlan());
     }
 
     @Override
@@ -117,7 +97,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         retries.beginPlan();
         isBehind = false;
         Placing placing = new Placing(order.pass(plan));
-        materializer.announce(plan.steps().stream()
+        placer.announce(plan.steps().stream()
                 .filter(step -> step instanceof Step.SetAttributes && !retries.isWaiting(RetryKey.of(step)))
                 .toList());
         for (Step step : plan.steps()) {
@@ -148,12 +128,12 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
     }
 
     private void settle(Step step, Reconciler.Plan plan) {
-        if (step instanceof Step.Replace(Item item, Entry by, boolean _)) {
-            backlog.settle(item.inode(), by);
+        if (step instanceof Step.Replace(Item _, Entry by, boolean _)) {
+            backlog.settle(by.id(), by, step);
         } else if (step instanceof Step.SetAttributes(Item item, var _)) {
             Optional.ofNullable(index.record(item.inode()))
                     .flatMap(record -> plan.entries().getOrDefault(record.id(), Optional.empty()))
-                    .ifPresent(entry -> backlog.settle(item.inode(), entry));
+                    .ifPresent(entry -> backlog.settle(entry.id(), entry, step));
         }
     }
 
@@ -171,17 +151,16 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
     private final class Placing {
         private final PlacingOrder.Pass pass;
 
-        private final NewEntries batch = materializer.created();
-
-        /// The removals. They run after all other steps, so that a directory tree can be removed as a whole.
-        /// Only removals in ordered directories run earlier, in commit order.
-        private final List<Step> removals = new ArrayList<>();
+        /// The removals, each directory after its files. They run after all other steps. Only removals in ordered
+        /// directories
+        /// run earlier, in commit order.
+        private final List<Step.Remove> removals = new ArrayList<>();
 
         private final Set<DiskName> usedNames = new HashSet<>();
         private final Set<Inode> kept = new HashSet<>();
         private final Set<Inode> removed = new HashSet<>();
+        /// Whether a step has run that may enable others.
         private boolean isAny;
-        private boolean hasChangedNames;
         private int writes;
         private boolean isExhausted;
 
@@ -193,12 +172,9 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
             if (step instanceof Step.OnItem one) {
                 usedNames.add(one.item().diskName());
             }
-            if (step instanceof Step.RemoveTree tree) {
-                tree.steps().forEach(pass::add);
-                removals.add(tree);
-            } else if (step instanceof Step.Remove) {
+            if (step instanceof Step.Remove removal) {
                 boolean _ = pass.add(step);
-                removals.add(step);
+                removals.add(removal);
             } else if (!(step instanceof Step.Create || step instanceof Step.OnItem) || !pass.add(step)) {
                 runUnordered(step);
             }
@@ -229,7 +205,6 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
                 countWrite();
             }
             isAny |= isDone;
-            hasChangedNames |= isDone;
         }
 
         private boolean run() {
@@ -243,9 +218,9 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
                     attempt(step, change).ifPresent(reason -> pass.failed(turn, reason));
                 }
             }
-            reveal();
-            removals.forEach(this::remove);
-            return pass.end(!hasChangedNames && !isBehind) || isAny;
+            placer.reveal();
+            remove();
+            return pass.end(!isAny && !isBehind) || isAny;
         }
 
         private void hold(PendingChange<RemoteChange.Lacking> change) {
@@ -334,47 +309,25 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
                     : Optional.of(reason);
         }
 
-        /// Runs a reconciliation step. New files are staged first, and are renamed into the folder in
-        /// batches. In an ordered directory, each file is renamed before the next step is tried.
+        /// In an ordered directory, each file is renamed into the folder before the next step is tried.
         private StepResult execute(Step step, boolean isOrdered) {
-            if (step instanceof Step.Create create
-                    && !isOrdered
-                    && !create.entry().content().isDirectory()) {
-                if (batch.isFull()) {
-                    reveal();
-                }
-                StepResult result = batch.stage(create);
-                isAny |= !(result instanceof StepResult.Done) && outcomes.ended(step, result);
-                return result;
-            }
-            reveal();
-            StepResult result =
-                    step instanceof Step.Create create ? create(create) : materializer.run((Step.OnItem) step);
-            boolean isFollowed = outcomes.ended(step, result);
-            isAny |= isFollowed;
-            hasChangedNames |= isFollowed;
-            return result;
+            Placer.Placed placed = isOrdered ? placer.place(step) : placer.placeInBatch(step);
+            isAny |= placed.isEnabling();
+            return placed.result();
         }
 
-        private void reveal() {
-            batch.reveal((one, result) -> outcomes.ended(one, result));
-        }
-
-        /// Removes a file or directory tree. Files whose deletion is held back are kept, together with their
-        /// parent directories.
-        private void remove(Step step) {
-            List<Step.Remove> all = step instanceof Step.RemoveTree tree ? tree.steps() : List.of((Step.Remove) step);
-            if (all.stream()
-                    .map(one -> one.item().inode())
-                    .noneMatch(file -> kept.contains(file) || removed.contains(file))) {
-                runUnordered(step);
-                return;
-            }
-            for (Step.Remove one : all) {
-                if (kept.contains(one.item().inode())) {
-                    kept.add(one.item().diskName().directory());
-                } else if (!removed.contains(one.item().inode())) {
-                    runUnordered(one);
+        /// Runs as many removals as one plan may take. A file whose deletion is held back keeps its directories.
+        private void remove() {
+            int done = 0;
+            for (Step.Remove step : removals) {
+                if (kept.contains(step.item().inode())) {
+                    kept.add(step.item().diskName().directory());
+                } else if (done * PLANS_PER_WINDOW >= backlog.windowMax()) {
+                    isBehind = true;
+                    retries.hold(RetryKey.of(step));
+                } else if (!removed.contains(step.item().inode()) && Steps.this.run(step)) {
+                    isAny = true;
+                    done++;
                 }
             }
         }
@@ -382,10 +335,9 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
 
     private boolean run(Step step) {
         return switch (step) {
-            case Step.Create one -> isDue(one) && outcomes.ended(one, create(one));
-            case Step.RemoveTree tree -> removeTree(tree);
+            case Step.Create _, Step.OnItem _ ->
+                isDue(step) && placer.place(step).isEnabling();
             case Step.Rebase(IndexRecord record, Inode instead) -> rebase(record, instead);
-            case Step.Forget(Inode inode) when materializer.removedTrees().contains(inode) -> false;
             case Step.Forget(Inode inode) -> {
                 IndexRecord record = index.record(inode);
                 if (record == null || record.content().isDirectory()) {
@@ -400,46 +352,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
                 yield true;
             }
             case Step.Propose _ -> false;
-            case Step.OnItem one -> isDue(one) && outcomes.ended(one, materializer.run(one));
         };
-    }
-
-    private StepResult create(Step.Create step) {
-        StepResult result = materializer.created().place(step);
-        boolean isMade =
-                result instanceof StepResult.Done && step.entry().content().isDirectory();
-        RelativePath path = isMade ? materializer.locations().path(step.to()) : null;
-        if (path != null && shortcuts.watchEmpty().test(path)) {
-            outcomes.createdEmpty(path);
-        }
-        return result;
-    }
-
-    private boolean removeTree(Step.RemoveTree tree) {
-        boolean isWhole = tree.files() >= shortcuts.wholeTreeFilesMin()
-                && tree.steps().stream().allMatch(this::isDue);
-        if (isWhole) {
-            Set<Inode> planned =
-                    tree.steps().stream().map(step -> step.item().inode()).collect(Collectors.toSet());
-            List<EntryId> ids = planned.stream()
-                    .map(index::record)
-                    .filter(Objects::nonNull)
-                    .map(IndexRecord::id)
-                    .toList();
-            RemovedTrees.Check check =
-                    materializer.removedTrees().check(tree.top().inode(), record -> planned.contains(record.inode()));
-            if (check.advance(Integer.MAX_VALUE) && check.moveOut()) {
-                tree.steps().forEach(step -> outcomes.ended(step, new StepResult.Done()));
-                planned.forEach(backlog.outgoing()::finished);
-                ids.forEach(id -> backlog.incoming().suspend(id, RemoteChange.Suspended.REMOVING));
-                return true;
-            }
-        }
-        boolean isAny = false;
-        for (Step.Remove step : tree.steps()) {
-            isAny |= run(step);
-        }
-        return isAny;
     }
 
     private boolean rebase(IndexRecord record, Inode instead) {
@@ -544,6 +457,10 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
 
     boolean isFetchingFull() {
         return fetches.isFull();
+    }
+
+    Placer placer() {
+        return placer;
     }
 
     PlacingOrder order() {

@@ -24,7 +24,6 @@ import dev.lockstep.disk.index.Writer;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.replication.materialize.DisplacedFiles;
 import dev.lockstep.replication.materialize.DoubtfulFiles;
-import dev.lockstep.replication.materialize.RemovedTrees;
 import dev.lockstep.replication.replica.core.FolderStores;
 import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.observed.Observation;
@@ -85,11 +84,9 @@ public final class Leftovers {
                 .filter(DirectoryItem::isNameable)
                 .map(DirectoryItem::name)
                 .collect(Collectors.toSet());
-        // A power loss may have undone the rename of a deleted tree, or damaged its files.
         index.below(Inode.ASIDE).stream()
-                .filter(top -> RemovedTrees.isOutside(top)
-                        && (loss != null || !names.contains(top.diskName().name())))
-                .forEach(top -> RemovedTrees.restoreRecord(top, index, observation));
+                .filter(top -> top.diskName().name().toString().startsWith(Staging.TREE))
+                .forEach(this::restoreRecord);
         index.below(Inode.ASIDE).stream()
                 .filter(record -> !names.contains(record.diskName().name()))
                 .forEach(record -> observation.miss(record.inode()));
@@ -146,16 +143,20 @@ public final class Leftovers {
         }
     }
 
-    /// Moves a directory from the staging directory back into the folder. The previous run had moved the
-    /// directory out in order to delete it, but [RemovedTrees] cannot continue with it. Reconciliation removes
-    /// the directory again, unless a program has written to it.
+    /// Gives the record of a deleted tree its former name again, which release 1.2 has stored as its intent.
+    private void restoreRecord(IndexRecord top) {
+        IndexRecord record = top.resumed(top.intent().orElseThrow().diskName(), top.attributes());
+        index.putMissing(record);
+        observation.miss(record.inode());
+    }
+
+    /// Moves a directory from the staging directory back into the folder. Release 1.2 had moved the directory out in
+    /// order to delete it. Reconciliation removes its files again, unless a program has written to them.
     private void returnTree(Location tree, Stamp stamp) throws IOException {
         IndexRecord record = index.record(
                 Inode.of(stamp, new DiskName(Inode.ASIDE, tree.path().name())));
         RelativePath path = record == null ? null : index.path(record);
-        if (record == null || !RemovedTrees.isOutside(record)) {
-            takenOut.giveBack(tree, path == null ? RelativePath.ROOT.child(Name.of("recovered")) : path);
-        }
+        takenOut.giveBack(tree, path == null ? RelativePath.ROOT.child(Name.of("recovered")) : path);
     }
 
     private static void remove(Location file) throws IOException {
