@@ -4,12 +4,10 @@ import dev.lockstep.base.model.Address;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Retention;
 import dev.lockstep.base.periodic.Futures;
-import dev.lockstep.base.periodic.Polling;
 import dev.lockstep.cluster.members.Invitation;
 import dev.lockstep.cluster.members.JoinTerms;
 import dev.lockstep.cluster.members.Peers;
 import dev.lockstep.cluster.members.setup.Joining;
-import dev.lockstep.disk.state.DurableFiles;
 import dev.lockstep.disk.state.InvalidConfiguration;
 import dev.lockstep.disk.state.Machine;
 import dev.lockstep.disk.state.NodeHome;
@@ -25,13 +23,9 @@ import dev.lockstep.interfaces.node.Node;
 import dev.lockstep.interfaces.node.config.NodeConfig;
 import dev.lockstep.interfaces.node.config.Tuning;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,17 +47,16 @@ import picocli.CommandLine.Option;
         description = "Run a small cluster under load to create the JVM's ahead-of-time cache.")
 public final class TrainCommand implements Callable<Integer> {
     private static final int NODES = 3;
-    private static final Duration ARRIVAL_MAX = Duration.ofMinutes(2);
 
     @Option(names = "--edits", description = "Number of small edits (default: ${DEFAULT-VALUE}).")
     private int edits = 600;
 
-    @Option(names = "--files", description = "Number of small files in the bulk copy (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--files", description = "Number of small files in the bulk work (default: ${DEFAULT-VALUE}).")
     private int files = 4000;
 
     @Option(
             names = "--medium-files",
-            description = "Number of medium-sized files in the bulk copy (default: ${DEFAULT-VALUE}).")
+            description = "Number of medium-sized files in the bulk work (default: ${DEFAULT-VALUE}).")
     private int mediumFiles = 250;
 
     private final List<Node> nodes = new ArrayList<>();
@@ -84,21 +77,20 @@ public final class TrainCommand implements Callable<Integer> {
         }
     }
 
+    /// The nodes without keys get the load, because the training run does not compile the ciphers.
     private void runIn(Path home) throws IOException, StartRefused, InterruptedException {
         startNodes(home);
+        TrainingLoad load = new TrainingLoad(folders);
         try (ApiServer api = ApiServer.start(new Address("127.0.0.1", 0), null, nodes.getFirst())) {
             ApiClient client = ApiClient.connect(api.address().toString(), home, null);
             for (int edit = 0; edit < edits; edit++) {
-                edit(edit);
+                load.edit(edit);
                 if (edit % 100 == 0) {
                     client.get("/v1/status");
                     client.get("/readyz");
                 }
             }
-            copyMany("small", files, 100);
-            copyMany("medium", mediumFiles, 5000);
-            deleteMany("small");
-            deleteMany("medium");
+            load.bulkWork(files, mediumFiles);
         }
         trainServers(Files.createDirectory(home.resolve("servers")));
     }
@@ -122,9 +114,7 @@ public final class TrainCommand implements Callable<Integer> {
                     JoinTerms.USUAL, false, joining.top(Machine.real().user(), LogFormat::tell));
         }
         nodes.add(start(second));
-        byte[] content = content(0, 5000);
-        Files.write(first.folder().resolve("f"), content);
-        awaitContent(second.folder().resolve("f"), content);
+        new TrainingLoad(List.of(first.folder(), second.folder())).saveMediumFile();
         try (ApiServer api = ApiServer.start(new Address("127.0.0.1", 0), null, founder);
                 ApiServer _ = ApiServer.start(second.http(), null, nodes.getLast())) {
             founder.announceApi(api.address());
@@ -185,73 +175,5 @@ public final class TrainCommand implements Callable<Integer> {
 
     private static Node start(NodeConfig config) throws StartRefused, IOException, InterruptedException {
         return Node.start(config, line -> {}, cause -> NodeRun.fail(config, cause));
-    }
-
-    /// Creates, edits, renames or deletes one file, depending on `number`. The nodes take turns making the edits.
-    private void edit(int number) throws IOException, InterruptedException {
-        Path folder = folders.get(number / 8 % NODES);
-        String name = "f" + number % 40;
-        byte[] content = ("edit " + number).repeat(10).getBytes(StandardCharsets.UTF_8);
-        if (number % 16 == 15) {
-            Files.deleteIfExists(folder.resolve(name));
-        } else if (number % 16 == 7) {
-            Path written = Files.write(folder.resolve(name + ".new"), content);
-            Files.move(written, folder.resolve(name), java.nio.file.StandardCopyOption.ATOMIC_MOVE);
-        } else {
-            Files.write(folder.resolve(name), content);
-        }
-        if (number % 16 != 15) {
-            for (Path other : folders) {
-                awaitContent(other.resolve(name), content);
-            }
-        }
-    }
-
-    /// Copies a directory of files into the first node's folder, and waits until all nodes have them.
-    /// Medium-sized files are too large for the Raft log, so they exercise the separate file transfer.
-    private void copyMany(String directory, int count, int words) throws IOException, InterruptedException {
-        // The first half of the files is moved into the folder, so the node finds them by listing the directory.
-        // The second half is written in place, so the node receives inotify events.
-        Path outside = folders.getFirst().resolveSibling(directory);
-        Path copied = folders.getFirst().resolve(directory);
-        for (int file = 0; file < count; file++) {
-            if (file == count / 2) {
-                Files.move(outside, copied);
-            }
-            Path path = (file < count / 2 ? outside : copied).resolve(name(file));
-            Files.createDirectories(path.getParent());
-            Files.write(path, content(file, words));
-        }
-        for (Path folder : folders) {
-            for (int file = 0; file < count; file++) {
-                awaitContent(folder.resolve(directory).resolve(name(file)), content(file, words));
-            }
-        }
-    }
-
-    private static String name(int file) {
-        return "d" + file / 80 + "/f" + file;
-    }
-
-    private void deleteMany(String directory) throws IOException, InterruptedException {
-        DurableFiles.removeTree(folders.getFirst().resolve(directory));
-        for (Path folder : folders) {
-            await("a deletion", folder.resolve(directory), Files::notExists);
-        }
-    }
-
-    private static byte[] content(int file, int words) {
-        return ("file " + file + " ").repeat(words).getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static void awaitContent(Path file, byte[] content) throws IOException, InterruptedException {
-        await("an edit", file, path -> Files.exists(path) && Arrays.equals(Files.readAllBytes(path), content));
-    }
-
-    private static void await(String change, Path path, DirectoryStream.Filter<Path> hasArrived)
-            throws IOException, InterruptedException {
-        if (!Polling.every(Duration.ofNanos(200_000)).atMost(ARRIVAL_MAX).until(() -> hasArrived.accept(path))) {
-            throw new IOException(change + " was not replicated in time: " + path);
-        }
     }
 }
