@@ -412,7 +412,7 @@ final class VerdictTest {
                 true,
                 true,
                 NOW,
-                last.report().toBuilder().setFreeBytes(30_000_000).build(),
+                last.report().toBuilder().setFreeBytes(32_000_000).build(),
                 last.pace(),
                 0,
                 USUAL));
