@@ -45,7 +45,7 @@ final class ClusterSimulationTest {
     @Test
     void runsAndPlansEndWithTheSameTree() {
         for (long seed = 1; seed <= DRAWN; seed++) {
-            Script script = ScriptWriter.ofOneWriter(seed, false);
+            Script script = ScriptWriter.ofOneWriter(seed, false).withPunctualPrograms();
 
             assertThat(finalTree(script)).as("seed " + seed).isEqualTo(finalTree(script.withoutRuns()));
         }

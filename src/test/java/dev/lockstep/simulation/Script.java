@@ -65,6 +65,16 @@ record Script(Setting setting, List<Line> lines, Optional<Routine> routine) {
                 .toList());
     }
 
+    /// Returns this script with every step of a program at its exact time, instead of after some disk operations of the
+    /// node. The modification times that the programs cause then do not depend on what the node does.
+    Script withPunctualPrograms() {
+        return with(lines.stream()
+                .map(line -> line.happening() instanceof Happening.Acts(int machine, UserStep step, int _)
+                        ? new Line(line.atNanos(), new Happening.Acts(machine, step, 0))
+                        : line)
+                .toList());
+    }
+
     Script withoutRuns() {
         return with(Stream.concat(Stream.of(new Line(0, new Happening.PlansEverything())), lines.stream())
                 .toList());
