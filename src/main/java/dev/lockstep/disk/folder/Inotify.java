@@ -9,8 +9,11 @@ import dev.lockstep.disk.linux.ScratchPool;
 import dev.lockstep.disk.linux.SystemCall;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -189,23 +192,22 @@ public final class Inotify implements AutoCloseable {
     }
 
     private static List<Event> decode(MemorySegment buffer, long bytes) {
+        // One copy to the heap is much faster than a checked access to native memory for each byte of a name.
+        byte[] all = buffer.asSlice(0, bytes).toArray(ValueLayout.JAVA_BYTE);
+        ByteBuffer fields = ByteBuffer.wrap(all).order(ByteOrder.nativeOrder());
         List<Event> decoded = new ArrayList<>();
-        long at = 0;
-        while (at < bytes) {
-            int length = buffer.get(ValueLayout.JAVA_INT, at + 12);
-            long start = at + EVENT_BYTES;
-            int size = 0;
-            while (size < length && buffer.get(ValueLayout.JAVA_BYTE, start + size) != 0) {
-                size++;
+        for (int at = 0, next; at < all.length; at = next) {
+            int start = at + EVENT_BYTES;
+            next = start + fields.getInt(at + 12);
+            int end = start;
+            while (end < next && all[end] != 0) {
+                end++;
             }
-            byte[] name = new byte[size];
-            MemorySegment.copy(buffer, ValueLayout.JAVA_BYTE, start, name, 0, size);
             decoded.add(new Event(
-                    buffer.get(ValueLayout.JAVA_INT, at),
-                    buffer.get(ValueLayout.JAVA_INT, at + 4),
-                    buffer.get(ValueLayout.JAVA_INT, at + 8),
-                    Bytes.wrap(name)));
-            at = start + length;
+                    fields.getInt(at),
+                    fields.getInt(at + 4),
+                    fields.getInt(at + 8),
+                    Bytes.wrap(Arrays.copyOfRange(all, start, end))));
         }
         return decoded;
     }

@@ -97,15 +97,17 @@ public final class Renames {
     /// atomically, the name in the folder briefly does not exist. A plain rename over the old file would avoid
     /// that gap, but could destroy a file that a program has just saved there.
     ///
-    /// @param between an unused temporary path outside the folder
+    /// @param unused finds an unused temporary path outside the folder
     /// @param owner moves the old file back into the folder if the swap fails. This happens if a program creates
     ///     a file with the same name during the gap
-    public static void exchange(Location shown, Location hidden, Location between, Owner owner) throws IOException {
+    public static void exchange(Location shown, Location hidden, Io.Supplier<Location> unused, Owner owner)
+            throws IOException {
         try {
             // With this order of arguments, the last inotify event for the name is MOVED_TO and not MOVED_FROM.
             exchange(shown, hidden);
         } catch (FolderException refused) {
             refused.rethrowUnless(Errno.UNSUPPORTED);
+            Location between = unused.get();
             shown.root().rename(shown.path(), between.root(), between.path(), RenameMode.REPLACE);
             try {
                 toFree(hidden, shown);

@@ -495,7 +495,8 @@ public final class FolderIndex implements AutoCloseable {
 
     /// Records that a new file has replaced the file `old`, and now represents the same catalog entry. If the new
     /// file already had an index record for another entry, that record is assigned to `old`. If the files are
-    /// directories, the children of the old directory become children of the new directory.
+    /// directories, the children of the old directory become children of the new directory. The records of two
+    /// files stay in memory until the next write, as with [#putLater].
     ///
     /// @param record the index record for the new file
     public synchronized void replace(Inode old, IndexRecord record) {
@@ -512,7 +513,9 @@ public final class FolderIndex implements AutoCloseable {
                 all.add(one.at(new DiskName(record.inode(), one.diskName().name()))));
         entries += all.size();
         all.forEach(one -> add(one, null));
-        write();
+        if (record.content().isDirectory() || pending.size() > PENDING_MAX) {
+            write();
+        }
     }
 
     /// Moves the child records of a large directory to a new parent, in several batches. If the node crashes

@@ -26,6 +26,7 @@ public final class RocksDatabase {
     private static final int WRITE_BUFFERS_MAX = 2;
     private static final long PREALLOCATING_FREE_BYTES_MIN = 64L << 20;
     private static final int BLOOM_BITS_PER_KEY = 10;
+    private static final double WRITE_BUFFER_BLOOM_SHARE = 0.02;
 
     private final Path directory;
     private final Options options;
@@ -57,6 +58,10 @@ public final class RocksDatabase {
                 .setTableFormatConfig(
                         new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(bloom))
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
+                // Most lookups for a new file find nothing. This filter answers them without searching the write
+                // buffer.
+                .setMemtableWholeKeyFiltering(true)
+                .setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_BLOOM_SHARE)
                 .setMaxWriteBufferNumber(WRITE_BUFFERS_MAX)
                 .setMaxTotalWalSize(WRITE_BUFFERS_MAX * WRITE_BUFFER_BYTES)
                 // By default, RocksDB divides the limit on open files among 64 cache shards. The few tables of a

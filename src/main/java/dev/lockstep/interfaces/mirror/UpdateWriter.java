@@ -189,7 +189,7 @@ final class UpdateWriter {
         Location hidden = new Location(disk.state(), slot, false);
         if (replaces) {
             Location between = hidden.directory().child(Name.of(slot.name() + ".old"));
-            Renames.exchange(shown, hidden, between, (old, _) -> Renames.toFree(old, shown));
+            Renames.exchange(shown, hidden, () -> between, (old, _) -> Renames.toFree(old, shown));
         } else {
             boolean _ = Renames.toFree(hidden, shown);
         }

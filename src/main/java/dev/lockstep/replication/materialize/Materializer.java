@@ -234,7 +234,7 @@ public final class Materializer {
         IndexRecord record = kinds.arriving(by, NewEntries.record(by, item.diskName(), staged.stamp()), out, at.path());
         index.put(record);
         try {
-            Renames.exchange(at, out, staging.another(out), takenOut::giveBack);
+            Renames.exchange(at, out, () -> staging.another(out), takenOut::giveBack);
         } catch (FolderException refused) {
             index.removeLater(record.inode());
             index.put(before);
@@ -293,7 +293,7 @@ public final class Materializer {
         boolean isUndone = false;
         for (int turn = 0; turn < 2 && !isUndone; turn++) {
             try {
-                Renames.exchange(at, from, staging.another(from), takenOut::giveBack);
+                Renames.exchange(at, from, () -> staging.another(from), takenOut::giveBack);
             } catch (FolderException gone) {
                 break;
             }
