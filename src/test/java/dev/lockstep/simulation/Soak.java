@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,7 +34,8 @@ import org.slf4j.LoggerFactory;
 ///   Use this to replay a seed that was found without these operations.
 /// - `-Dlockstep.oneWriter=true`: Only the programs on one machine write.
 /// - `-Dlockstep.rescans=false`: Only inotify events report changes.
-/// - `-Dlockstep.runs=false`: No change counts as plain, so that the reconciler decides everything.
+/// - `-Dlockstep.runs=false`: No change counts as plain, so that the reconciler decides everything. Without this
+///   property, a range of seeds is run both with and without runs.
 /// - `-Dlockstep.locks=true`: Most files are lock files.
 /// - `-Dlockstep.trees=true`: Every seed has whole directory trees. With `false`, no seed has them. By default,
 ///   every twentieth seed has them.
@@ -54,7 +56,8 @@ final class Soak {
 
     private static final boolean HAS_GATHERING = Boolean.parseBoolean(System.getProperty("lockstep.gathering", "true"));
 
-    private static final boolean HAS_RUNS = Boolean.parseBoolean(System.getProperty("lockstep.runs", "true"));
+    private static final Optional<Boolean> HAS_RUNS =
+            Optional.ofNullable(System.getProperty("lockstep.runs")).map(Boolean::parseBoolean);
     private static final boolean HAS_RULES = Boolean.getBoolean("lockstep.rules");
 
     private static final boolean HAS_RESCANS = Boolean.parseBoolean(System.getProperty("lockstep.rescans", "true"));
@@ -234,14 +237,10 @@ final class Soak {
             });
             threads.add(builder.start(() -> {
                 for (long seed = next.getAndIncrement(); seed < first + count; seed = next.getAndIncrement()) {
-                    Simulation.Ending ending = Simulation.run(withRunsAsChosen(writer.apply(seed)), snapshots, null);
-                    if (!ending.violations().isEmpty()) {
-                        String line = "seed " + seed + ": " + String.join("; ", ending.violations()) + " ("
-                                + ending.violations().size() + ")";
-                        System.out.println(line);
-                        found.add(line);
+                    for (boolean hasRuns : HAS_RUNS.map(List::of).orElse(List.of(true, false))) {
+                        violationsOf(seed, writer.apply(seed), hasRuns, snapshots)
+                                .ifPresent(found::add);
                     }
-                    clear(snapshots);
                     if ((seed - first) % 1_000 == 999) {
                         System.out.println("at seed " + seed);
                     }
@@ -262,6 +261,20 @@ final class Soak {
                 found.size(),
                 count / minutes);
         return List.copyOf(found);
+    }
+
+    /// Runs one script, and prints and returns a line with its violations if it has any.
+    private static Optional<String> violationsOf(long seed, Script script, boolean hasRuns, Path snapshots) {
+        List<String> violations = Simulation.run(hasRuns ? script : script.withoutRuns(), snapshots, null)
+                .violations();
+        clear(snapshots);
+        if (violations.isEmpty()) {
+            return Optional.empty();
+        }
+        String line = "seed %d%s: %s (%d)"
+                .formatted(seed, hasRuns ? "" : " without runs", String.join("; ", violations), violations.size());
+        System.out.println(line);
+        return Optional.of(line);
     }
 
     static void clear(Path directory) {
@@ -288,7 +301,7 @@ final class Soak {
     }
 
     private static Script withRunsAsChosen(Script script) {
-        return HAS_RUNS ? script : script.withoutRuns();
+        return HAS_RUNS.orElse(true) ? script : script.withoutRuns();
     }
 
     private static void tell(Script written) throws IOException {

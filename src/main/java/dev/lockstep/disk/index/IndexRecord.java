@@ -40,6 +40,18 @@ public record IndexRecord(
     ///     is planned
     public record Intent(DiskName diskName, Attributes attributes, Optional<Content> longer) {}
 
+    /// Returns whether this is the only record of a committed entry, and needs no special treatment: the file is of
+    /// the plain kind, has a single name, and is being changed neither by a program nor by this node.
+    public boolean isOrdinary() {
+        return !isSpare
+                && intent.isEmpty()
+                && !revision.equals(Revision.NONE)
+                && !revision.equals(Revision.OUTDATED)
+                && writer.equals(Writer.NONE)
+                && kind.equals(FileKind.PLAIN)
+                && inode.name() == 0;
+    }
+
     /// Updates this record after a planned rename or attribute change (the `intent`) may have been interrupted,
     /// for example by a crash. The returned record has no intent. It has the planned name if the file on disk has
     /// that name, and the planned attributes if the file has those attributes.

@@ -62,6 +62,9 @@ public interface LiveFiles {
         public static final Holds NONE = new Holds(Map.of(), Set.of());
     }
 
+    /// Returns whether the folder has no live file at present.
+    boolean isEmpty();
+
     /// Decides which local changes must not overtake a live file.
     ///
     /// @param isReady whether the plan has a change of the file that can be proposed now

@@ -1,14 +1,13 @@
 package dev.lockstep.replication.reconcile;
 
+import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
-import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
-import dev.lockstep.disk.index.Writer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a committed change is *plain*: it creates, edits or deletes an entry, or changes its attributes, and
-/// nothing else is pending for that entry, its name or the directories above it. [Reconciler] would plan a single step
-/// for such a change, so that step can run without a plan.
+/// Decides whether a committed or local change is *plain*: it creates, edits or deletes an entry, or changes its
+/// attributes, and nothing else is pending for that entry, its name or the directories above it. [Reconciler] would
+/// plan a single step for such a change, so that step can run without a plan.
 ///
 /// An instance remembers what it has found out about directories. It is valid until the next scan or plan.
 public final class PlainChanges {
@@ -33,8 +32,7 @@ public final class PlainChanges {
     ///
     /// @param entry the entry after the change; null if it was deleted
     public Optional<Step> stepFor(Catalog.View catalog, EntryId id, @Nullable Entry entry) {
-        Trees trees = new Trees(
-                catalog, new HashMap<>(), folder.index(), folder.disk(), folder.undecided(), folder.generated());
+        Trees trees = trees(catalog);
         DiskName target = entry == null ? null : trees.target(entry);
         List<IndexRecord> records = folder.index().of(id);
         if (records.isEmpty()) {
@@ -44,7 +42,7 @@ public final class PlainChanges {
         }
         IndexRecord record = records.getFirst();
         Item item = folder.disk().item(record.inode());
-        if (records.size() > 1 || item == null || !isAtRest(trees, record, item)) {
+        if (records.size() > 1 || item == null || !item.isAs(record) || !isAtRest(trees, record)) {
             return Optional.empty();
         }
         if (entry == null) {
@@ -57,26 +55,81 @@ public final class PlainChanges {
                 : Optional.empty();
     }
 
+    /// Returns the proposal for a local change, or empty if the change is not plain. A deletion is never plain,
+    /// because only a plan can tell it from a rename.
+    public Optional<Step.ProposedChange> proposalFor(Catalog.View catalog, Item item) {
+        if (!item.isRead() || item.isOpen() || !item.kind().equals(FileKind.PLAIN)) {
+            return Optional.empty();
+        }
+        Trees trees = trees(catalog);
+        IndexRecord record = folder.index().record(item.inode());
+        if (record == null) {
+            return isNewFile(trees, item) ? Optional.of(new ProposedChanges(trees).creation(item)) : Optional.empty();
+        }
+        if (!isOnlyChangedHere(trees, record, item)) {
+            return Optional.empty();
+        }
+        if (!item.content().equals(record.content())) {
+            return Optional.of(new ProposedChanges(trees).edit(record, item));
+        }
+        return item.attributes().equals(record.attributes())
+                ? Optional.empty()
+                : Optional.of(ProposedChanges.attributes(record, item));
+    }
+
+    /// Returns the steps that turn each of the files into an edit if it is new and was saved over a replicated
+    /// file. Returns no steps if any of the replacements needs a plan.
+    public List<Step.Rebase> replacements(Catalog.View catalog, Set<Inode> files) {
+        SavedOver savedOver = new SavedOver(trees(catalog));
+        List<Step.Rebase> steps = savedOver.steps(files);
+        return steps.stream()
+                        .allMatch(one ->
+                                savedOver.isOfNewFile(one) && folder.disk().item(one.instead()) == null)
+                ? steps
+                : List.of();
+    }
+
+    private Trees trees(Catalog.View catalog) {
+        return new Trees(
+                catalog, new HashMap<>(), folder.index(), folder.disk(), folder.undecided(), folder.generated());
+    }
+
+    private boolean isNewFile(Trees trees, Item item) {
+        return item.content() instanceof Content.File
+                && item.inode().name() == 0
+                && !folder.undecided().contains(item.inode())
+                && isUnused(trees, item.diskName())
+                && trees.entryAt(item.diskName()) == null;
+    }
+
+    /// Returns whether the file has kept its name, and the catalog has no change that the folder index lacks.
+    private boolean isOnlyChangedHere(Trees trees, IndexRecord record, Item item) {
+        boolean isInPlace = item.diskName().equals(record.diskName())
+                && !(item.content() instanceof Content.Symlink)
+                && isAtRest(trees, record);
+        Entry entry = isInPlace ? trees.entry(record.id()) : null;
+        return entry != null
+                && UpToDate.isRecorded(record, entry, folder.index()::main)
+                && folder.kinds().merge(trees.catalog(), record, item, entry).equals(new KindMerge.Merge.From(record));
+    }
+
     private boolean isFree(Trees trees, DiskName name) {
+        return folder.disk().at(name) == null && isUnused(trees, name);
+    }
+
+    private boolean isUnused(Trees trees, DiskName name) {
         return folder.index().at(name) == null
-                && folder.disk().at(name) == null
                 && !folder.undecided().contains(name)
                 && areDirectoriesAtRest(trees, name);
     }
 
-    /// Returns whether the file is a plain one with a single name, and has been unchanged since it was placed or
-    /// committed.
-    private boolean isAtRest(Trees trees, IndexRecord record, Item item) {
-        return item.isAs(record)
-                && !folder.undecided().contains(item.inode())
-                && !record.isSpare()
-                && !record.revision().equals(Revision.NONE)
-                && !record.revision().equals(Revision.OUTDATED)
-                && record.writer().equals(Writer.NONE)
-                && record.kind().equals(FileKind.PLAIN)
-                && record.inode().name() == 0
+    /// Returns whether the file is an ordinary one, and no proposal is pending for it or for the directories above
+    /// it.
+    private boolean isAtRest(Trees trees, IndexRecord record) {
+        return record.isOrdinary()
+                && !folder.undecided().contains(record.inode())
                 && folder.kinds().neighbourOf(trees.catalog(), record) == KindMerge.Neighbour.UNRELATED
-                && areDirectoriesAtRest(trees, item.diskName());
+                && areDirectoriesAtRest(trees, record.diskName());
     }
 
     private boolean isRemovable(Trees trees, EntryId id, Item item) {

@@ -1,7 +1,6 @@
 package dev.lockstep.replication.reconcile;
 
 import dev.lockstep.base.model.Change;
-import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.EntryPath;
@@ -14,12 +13,10 @@ import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
-import dev.lockstep.disk.index.Writer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -44,6 +41,7 @@ final class ProposalSteps {
     private static final int SMALL_DELETION_MAX = 4 * Proposal.GROUP_MAX;
 
     private final Trees trees;
+    private final ProposedChanges proposed;
 
     /// Caches the conditions of a [#deletion], which are the same for all entries of a directory.
     private final Map<Inode, List<Change.Expected>> conditions = new HashMap<>();
@@ -63,6 +61,7 @@ final class ProposalSteps {
 
     ProposalSteps(Trees trees) {
         this.trees = trees;
+        this.proposed = new ProposedChanges(trees);
     }
 
     void create(Item item) {
@@ -78,28 +77,8 @@ final class ProposalSteps {
         movedFrom.put(record.id(), record.diskName());
     }
 
-    /// Adds an edit of a replicated file. The edit is normally based on the revision in the folder index.
-    ///
-    /// There is one exception. If this node appended to the file while a program had it open, the program may
-    /// have overwritten the appended bytes without ever reading them. In that case the edit gets no base
-    /// revision, unless the file still starts with the indexed content. The catalog then keeps both versions, and
-    /// the edit becomes a conflict copy.
     void edit(IndexRecord record, Item item) {
-        boolean isContinued = item.prefixes().contains(record.content());
-        boolean isOvertaken = record.writer().isOvertaken();
-        Revision base = isOvertaken && !isContinued ? Revision.NONE : record.revision();
-        IndexRecord agreed = item.record(record.id(), base, false)
-                .openBy(item.isOpen() ? new Writer(true, isOvertaken && isContinued) : Writer.NONE);
-        Set<Change.Mark> marks = EnumSet.noneOf(Change.Mark.class);
-        if (item.hasGrownFrom(record)) {
-            marks.add(Change.Mark.GROWN);
-        }
-        if (item.content() instanceof Content.File && item.attributes().isAllowedAs(record.attributes())) {
-            marks.add(Change.Mark.SAME_PERMISSIONS);
-        }
-        Step.ProposedChange put =
-                new Step.ProposedChange(put(Optional.of(record.id()), base, item, marks), List.of(agreed));
-        change(record, put);
+        change(record, proposed.edit(record, item));
     }
 
     /// Adds the content of a file that has lost a conflict and has kept its name, as an edit of its conflict copy.
@@ -117,7 +96,8 @@ final class ProposalSteps {
                 item.kind().mark().map(Set::of).orElse(Set.of()));
         if (displaced != null) {
             change = new Change.Conditional(
-                    List.of(), List.of(put(Optional.of(displaced.id()), displaced.revision(), item, Set.of()), change));
+                    List.of(),
+                    List.of(proposed.put(Optional.of(displaced.id()), displaced.revision(), item, Set.of()), change));
         }
         change(record, new Step.ProposedChange(change, List.of(item.record(record.id(), Revision.NONE, false))));
     }
@@ -137,12 +117,8 @@ final class ProposalSteps {
                 propose(new Step.ProposedChange(new Change.Finish(record.id(), record.revision()), List.of(record))));
     }
 
-    /// Proposes only the attributes that have changed, because another node may change the others at the same
-    /// time.
     void changeAttributes(IndexRecord record, Item item) {
-        Change change = Change.SetAttributes.between(record.id(), record.attributes(), item.attributes());
-        IndexRecord agreed = record.at(item.diskName()).with(item.attributes()).seen(item.stamp(), item.isSettled());
-        change(record, new Step.ProposedChange(change, List.of(agreed)));
+        change(record, ProposedChanges.attributes(record, item));
     }
 
     /// Returns the proposals of this reconciliation plan: first deletions, then moves, then new files, and
@@ -413,7 +389,7 @@ final class ProposalSteps {
                 .filter(Objects::nonNull)
                 .sorted(Comparator.comparingInt(one -> depth(one.diskName())))
                 .toList();
-        made.forEach(one -> changes.add(creation(one)));
+        made.forEach(one -> changes.add(proposed.creation(one)));
         order.stream()
                 .map(one -> carried.get(one.id()))
                 .filter(Objects::nonNull)
@@ -501,8 +477,8 @@ final class ProposalSteps {
                     && contentBytes + bytesInLog(item) <= Limits.PROPOSAL_CONTENT_BYTES_MAX;
         }
 
-        void add(Item item, Step.ProposedChange proposed) {
-            changes.add(proposed);
+        void add(Item item, Step.ProposedChange change) {
+            changes.add(change);
             contentBytes += bytesInLog(item);
         }
 
@@ -526,7 +502,7 @@ final class ProposalSteps {
             boolean isKnown = directory.equals(Inode.ROOT) || trees.index().record(directory) != null;
             Group group = isKnown ? new Group() : groups.get(directory);
             if (group != null && group.canHold(item)) {
-                group.add(item, creation(item));
+                group.add(item, proposed.creation(item));
                 groups.put(item.inode(), group);
                 if (isKnown) {
                     steps.add(new Step.Propose(group.changes));
@@ -535,30 +511,8 @@ final class ProposalSteps {
         }
     }
 
-    private Step.ProposedChange creation(Item item) {
-        return new Step.ProposedChange(
-                put(Optional.empty(), Revision.NONE, item, Set.of()),
-                List.of(item.record(EntryId.ROOT, Revision.NONE, false)));
-    }
-
-    /// @param compared the marks that result from a comparison with the base
-    private Change put(Optional<EntryId> entry, Revision base, Item item, Set<Change.Mark> compared) {
-        Set<Change.Mark> marks = EnumSet.noneOf(Change.Mark.class);
-        marks.addAll(compared);
-        if (item.isOpen()) {
-            marks.add(Change.Mark.UNFINISHED);
-        }
-        EntryPath path = trees.entryPath(item.diskName());
-        if (item.kind().mark().isPresent()) {
-            marks.add(item.kind().mark().get());
-        } else if (trees.isGenerated(item, path)) {
-            marks.add(Change.Mark.GENERATED);
-        }
-        return new Change.Put(path, entry, base, item.content(), item.attributes(), marks);
-    }
-
-    private static Step propose(Step.ProposedChange proposed) {
-        return new Step.Propose(List.of(proposed));
+    private static Step propose(Step.ProposedChange change) {
+        return new Step.Propose(List.of(change));
     }
 
     private int depth(DiskName diskName) {

@@ -219,12 +219,15 @@ public final class Reconciler {
     /// Otherwise, the files with an index record are compared first, and the files without a record second.
     /// Entries that still have no file after these two phases are created in the folder.
     private List<Step> plan(boolean isPartial, Set<Inode> held) {
-        List<Step> replaced = new SavedOver(trees).steps(dirty.files());
+        SavedOver savedOver = new SavedOver(trees);
+        List<Step.Rebase> replaced = savedOver.steps(dirty.files());
         if (!replaced.isEmpty()) {
             // These steps move index records to new inodes, but pending proposals and the records below a
             // replaced directory still refer to the old inodes. The steps therefore wait until no proposal is
             // pending. They need not wait if every replacement is a file that has no index record yet.
-            return trees.undecided().isEmpty() || replaced.stream().allMatch(this::isOfNewFile) ? replaced : List.of();
+            return trees.undecided().isEmpty() || replaced.stream().allMatch(savedOver::isOfNewFile)
+                    ? List.copyOf(replaced)
+                    : List.of();
         }
         dirty.files().forEach(this::noteAwaitedExchange);
         dirty.files().forEach(this::compare);
@@ -252,12 +255,6 @@ public final class Reconciler {
         DiskName target = entry.content().isDirectory() && !trees.undecided().isEmpty() ? trees.target(entry) : null;
         IndexRecord before = target == null ? null : trees.index().at(target);
         return before != null && trees.disk().item(before.inode()) == null && trees.isAboveUndecided(before.inode());
-    }
-
-    private boolean isOfNewFile(Step step) {
-        return step instanceof Step.Rebase(IndexRecord record, Inode _)
-                && !record.content().isDirectory()
-                && trees.index().record(record.inode()) == null;
     }
 
     // --- the dirty set ---

@@ -28,8 +28,8 @@ final class SavedOver {
 
     /// Returns a [Step.Rebase] for each of the given files that has replaced an indexed file. Returns nothing
     /// until the scan has seen all renames, because the old file may only have been moved.
-    List<Step> steps(Set<Inode> files) {
-        List<Step> replaced = new ArrayList<>();
+    List<Step.Rebase> steps(Set<Inode> files) {
+        List<Step.Rebase> replaced = new ArrayList<>();
         Set<Inode> used = new HashSet<>();
         for (Inode file : trees.disk().areRenamesKnown() || trees.disk().isOverfull() ? files : Set.<Inode>of()) {
             Item item = trees.disk().item(file);
@@ -46,6 +46,12 @@ final class SavedOver {
             }
         }
         return replaced;
+    }
+
+    /// Returns whether the replacement is a file that has no index record yet.
+    boolean isOfNewFile(Step.Rebase step) {
+        return !step.record().content().isDirectory()
+                && trees.index().record(step.record().inode()) == null;
     }
 
     /// Returns whether the item has taken the name of another file, in a chain of renames that does not fit into
@@ -68,7 +74,7 @@ final class SavedOver {
     /// version.
     private boolean isNewOrSavedOver(IndexRecord before, Item item) {
         IndexRecord own = trees.index().record(item.inode());
-        Entry agreed = trees.entryAt(item.diskName());
+        Entry agreed = own == null ? null : trees.entryAt(item.diskName());
         return own == null
                 || (!item.content().isDirectory()
                         && trees.disk().item(before.inode()) == null

@@ -265,7 +265,12 @@ public final class FolderReplica implements AutoCloseable {
         OpenProposals proposals = proposing.proposals();
         ProposalGate gate = proposing.gate();
         Recovery recovery = upkeep.recovery();
-        Planning planning = new Planning(trees, proposing.intake(), recovery, proposals, gate, placing.steps(), clock);
+        Planning planning = new Planning(
+                trees,
+                new Planning.Parts(scans, proposing.intake(), proposals, gate, placing.steps()),
+                recovery,
+                hasRuns,
+                clock);
         return List.of(
                 // OwnerSwitch corrects the owners of new files that are already scanned, so it has to run before
                 // those files are proposed.

@@ -12,16 +12,22 @@ import dev.lockstep.replication.replica.inbound.CommitIntake;
 import dev.lockstep.replication.replica.inbound.Steps;
 import dev.lockstep.replication.replica.outbound.OpenProposals;
 import dev.lockstep.replication.replica.outbound.ProposalGate;
+import dev.lockstep.replication.replica.outbound.ProposingRuns;
 import dev.lockstep.replication.replica.recovery.Recovery;
+import dev.lockstep.replication.scan.Scans;
 import dev.lockstep.replication.scan.observed.Observation;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// Asks [Reconciler] for a reconciliation plan, which is a list of steps that bring the folder and the catalog
-/// into agreement. [Steps] runs the steps that change the folder, and [ProposalGate] receives the changes to
-/// propose. Only the control loop uses this class.
+/// Asks [Reconciler] for a reconciliation plan, which is a list of steps that bring the folder and the catalog into
+/// agreement. [Steps] runs the steps that change the folder, and [ProposalGate] receives the changes to propose.
+/// [ProposingRuns] takes the plain local changes before each plan. Only the control loop uses this class.
 final class Planning implements TurnTaker {
     /// The longest pause between two plans in favor of a directory walk.
     private static final long WALK_NANOS_MAX = 500_000_000;
+
+    /// The longest time for which bulk work flows in runs without a plan.
+    private static final long RUNS_NANOS_MAX = 200_000_000;
 
     private final FolderTrees trees;
     private final Observation observation;
@@ -31,8 +37,13 @@ final class Planning implements TurnTaker {
     private final OpenProposals proposals;
     private final Steps steps;
     private final ProposalGate gate;
+    private final Optional<ProposingRuns> runs;
     private final LongSupplier clock;
     private long nextNanos;
+    private long plannedNanos;
+
+    /// Whether the plan that is due waits, because runs are proposing bulk work.
+    private boolean isLeftToRuns;
     /// Whether reconciliation is due but cannot run yet, for example because a commit is still in the control
     /// loop's task queue.
     private boolean isHeldUp;
@@ -40,30 +51,36 @@ final class Planning implements TurnTaker {
     /// Whether the last plan has only matched new files with the files that they have replaced.
     private boolean hasMatchedFiles;
 
-    Planning(
-            FolderTrees trees,
-            CommitIntake intake,
-            Recovery recovery,
-            OpenProposals proposals,
-            ProposalGate gate,
-            Steps steps,
-            LongSupplier clock) {
+    /// The parts that a plan takes its changes from, and passes its steps to.
+    record Parts(Scans scans, CommitIntake intake, OpenProposals proposals, ProposalGate gate, Steps steps) {}
+
+    /// @param hasRuns false if no change counts as plain
+    Planning(FolderTrees trees, Parts parts, Recovery recovery, boolean hasRuns, LongSupplier clock) {
         this.trees = trees;
-        this.gate = gate;
+        this.gate = parts.gate();
         this.clock = clock;
         this.observation = trees.observation();
         this.backlog = trees.backlog();
-        this.intake = intake;
+        this.intake = parts.intake();
         this.recovery = recovery;
-        this.proposals = proposals;
-        this.steps = steps;
+        this.proposals = parts.proposals();
+        this.steps = parts.steps();
+        this.runs = hasRuns
+                ? Optional.of(new ProposingRuns(trees, parts.scans(), gate, proposals, this::folder, steps::rebase))
+                : Optional.empty();
         this.nextNanos = clock.getAsLong();
+        this.plannedNanos = nextNanos;
     }
 
     @Override
     public void step(long nowNanos) {
-        long begunNanos = clock.getAsLong();
         backlog.requestPlanIf(backlog.hasMissed() && !proposals.isFull());
+        isLeftToRuns = backlog.isPlanDue() && proposeRuns();
+        if (isLeftToRuns) {
+            intake.admitMore();
+            return;
+        }
+        long begunNanos = clock.getAsLong();
         isHeldUp =
                 backlog.isPlanDue() && begunNanos - nextNanos >= 0 && !(prepareRepair(begunNanos) && plan(begunNanos));
         if (hasMatchedFiles) {
@@ -74,8 +91,22 @@ final class Planning implements TurnTaker {
         }
     }
 
+    /// Proposes the plain changes, and returns whether the plan can wait.
+    private boolean proposeRuns() {
+        long nowNanos = clock.getAsLong();
+        return recovery.isDone()
+                && backlog.isComplete()
+                && runs.isPresent()
+                && runs.get().advance(nowNanos)
+                && nowNanos - plannedNanos < RUNS_NANOS_MAX
+                && !backlog.incoming().isAnyCommitted();
+    }
+
     @Override
     public long restNanos(long nowNanos) {
+        if (isLeftToRuns) {
+            return Math.max(0, plannedNanos + RUNS_NANOS_MAX - clock.getAsLong());
+        }
         if (isHeldUp) {
             return NEVER;
         }
@@ -114,6 +145,7 @@ final class Planning implements TurnTaker {
         // Pause for as long as planning took, so that planning uses at most half of the time. If this plan was
         // slow to compute, the next plan will be slow too.
         nextNanos = 2 * clock.getAsLong() - begunNanos;
+        plannedNanos = begunNanos;
         backlog.planned(plan.left());
         hasMatchedFiles = !plan.steps().isEmpty()
                 && plan.steps().getFirst() instanceof Step.Rebase(IndexRecord record, Inode instead)

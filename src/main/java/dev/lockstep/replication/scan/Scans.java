@@ -300,8 +300,10 @@ public final class Scans {
             }
             case CLOSED -> order.closed(path, ++lastSequence, Cause.WRITTEN);
             case MOVED_IN -> {
-                order.closed(path, ++lastSequence, Cause.MOVED);
-                demandWritesBefore(path);
+                if (isPending(path) || !scanner.isEcho(path)) {
+                    order.closed(path, ++lastSequence, Cause.MOVED);
+                    demandWritesBefore(path);
+                }
             }
             case ATTRIBUTES -> {
                 if (dirty.size() >= folder.observation().bounds().sliceMax()

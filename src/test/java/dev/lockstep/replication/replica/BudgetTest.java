@@ -2,6 +2,7 @@ package dev.lockstep.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
@@ -11,8 +12,11 @@ import dev.lockstep.base.model.Revision;
 import dev.lockstep.benchmark.MethodCalls;
 import dev.lockstep.replication.watch.Hint;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -25,7 +29,8 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -46,24 +51,45 @@ final class BudgetTest {
             "dev.lockstep.cluster.catalog.store.MemoryStore$MapRecords::get",
             "dev.lockstep.cluster.catalog.store.MemoryStore$MapRecords::scan");
 
+    private static final List<String> ROWS = List.of(
+            "dev.lockstep.disk.index.IndexStore$Write::<init>",
+            "dev.lockstep.cluster.catalog.store.OrderedStore$Batch::put",
+            "dev.lockstep.cluster.catalog.store.OrderedStore$Batch::delete");
+    private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+
     private final List<String> paths = PeerFiles.paths("site", FILES, 100);
     private SoloFolder solo;
     private PeerFiles peer;
     private Path recorded;
 
+    /// Whether the test has run before, so that its classes are loaded and its lambdas are linked.
+    private boolean isWarm;
+
     /// The work per file.
-    private record Work(double systemCalls, double storeReads, double hashPasses, double comparisons) {
+    ///
+    /// @param rows the rows that are written to or deleted from the catalog and the folder index
+    /// @param allocatedKiB 0 in the first repetition of a test, which also allocates for loading code
+    private record Work(
+            double systemCalls,
+            double storeReads,
+            double hashPasses,
+            double comparisons,
+            double rows,
+            double allocatedKiB) {
         void assertWithin(Work budget) {
             System.out.println(this);
             assertThat(systemCalls).as("system calls").isLessThanOrEqualTo(budget.systemCalls);
             assertThat(storeReads).as("store reads").isLessThanOrEqualTo(budget.storeReads);
             assertThat(hashPasses).as("hash passes").isLessThanOrEqualTo(budget.hashPasses);
             assertThat(comparisons).as("comparisons").isLessThanOrEqualTo(budget.comparisons);
+            assertThat(rows).as("rows").isLessThanOrEqualTo(budget.rows);
+            assertThat(allocatedKiB).as("allocated KiB").isLessThanOrEqualTo(budget.allocatedKiB);
         }
     }
 
     @BeforeEach
-    void start(@TempDir Path home) throws IOException {
+    void start(@TempDir Path home, RepetitionInfo repetition) throws IOException {
+        isWarm = repetition.getCurrentRepetition() > 1;
         recorded = home.resolve("calls.jfr");
         solo = new SoloFolder(home);
         // With this clock, no file is so new that the node has to read it again after a tick of the file system's
@@ -81,27 +107,27 @@ final class BudgetTest {
         solo.close();
     }
 
-    @Test
+    @RepeatedTest(2)
     void proposingSmallFilesStaysWithinBudget() throws IOException {
         write(SMALL_BYTES);
 
         Work work = count(() -> hint(Hint.Cause.CLOSED));
 
         assertCommitted(SMALL_BYTES);
-        work.assertWithin(new Work(6.5, 5.5, 2.0, 1.0));
+        work.assertWithin(new Work(6.5, 5.5, 2.0, 1.0, 7.5, 54));
     }
 
-    @Test
+    @RepeatedTest(2)
     void proposingMediumFilesStaysWithinBudget() throws IOException {
         write(MEDIUM_BYTES);
 
         Work work = count(() -> hint(Hint.Cause.CLOSED));
 
         assertCommitted(MEDIUM_BYTES);
-        work.assertWithin(new Work(7.5, 6.5, 1.0, 1.0));
+        work.assertWithin(new Work(7.5, 6.5, 1.0, 1.0, 7.5, 124));
     }
 
-    @Test
+    @RepeatedTest(2)
     void editsAreNotComparedAgainWhileTheyAwaitTheirOutcome() throws IOException {
         write(SMALL_BYTES / 2);
         solo.awaitSettled();
@@ -118,10 +144,55 @@ final class BudgetTest {
         });
 
         assertCommitted(SMALL_BYTES);
-        work.assertWithin(new Work(12.0, 5.0, 4.5, 1.0));
+        work.assertWithin(new Work(12.0, 5.0, 4.5, 1.0, 6.0, 85));
     }
 
-    @Test
+    @RepeatedTest(2)
+    void proposingPermissionsStaysWithinBudget() throws IOException {
+        write(SMALL_BYTES);
+        solo.awaitSettled();
+        for (String path : paths) {
+            Files.setPosixFilePermissions(solo.folder.resolve(path), PosixFilePermissions.fromString("rw-------"));
+        }
+
+        Work work = count(() -> hint(Hint.Cause.ATTRIBUTES));
+
+        assertThat(paths).allMatch(path -> solo.entry(path).attributes().mode() == 0600);
+        work.assertWithin(new Work(7.5, 2.5, 1.0, 1.0, 3.5, 34));
+    }
+
+    @RepeatedTest(2)
+    void proposingFilesThatAreSavedByRenameStaysWithinBudget() throws IOException {
+        write(SMALL_BYTES / 2);
+        solo.awaitSettled();
+        for (String path : paths) {
+            Path written = Files.writeString(solo.folder.resolve(path + ".new"), text(path, SMALL_BYTES));
+            Files.move(written, solo.folder.resolve(path), StandardCopyOption.ATOMIC_MOVE);
+        }
+
+        Work work = count(() -> paths.forEach(
+                path -> solo.replica().hint(new Hint.Moved(RelativePath.of(path + ".new"), RelativePath.of(path)))));
+
+        assertCommitted(SMALL_BYTES);
+        work.assertWithin(new Work(13.5, 8.5, 3.0, 2.0, 13.5, 90));
+    }
+
+    @RepeatedTest(2)
+    void echoOfAReplacedFileEndsAfterOneSystemCall() throws IOException {
+        write(SMALL_BYTES / 2);
+        solo.awaitSettled();
+        paths.stream()
+                .gather(Gatherers.windowFixed(FILES_PER_COMMIT))
+                .map(this::creation)
+                .forEach(Runnable::run);
+        solo.pass(Duration.ofSeconds(1));
+
+        Work work = count(() -> hint(Hint.Cause.MOVED_IN));
+
+        work.assertWithin(new Work(1.5, 0.0, 0.0, 0.0, 0.0, 3));
+    }
+
+    @RepeatedTest(2)
     void proposingDeletionsStaysWithinBudget() throws IOException {
         write(SMALL_BYTES);
         solo.awaitSettled();
@@ -135,10 +206,10 @@ final class BudgetTest {
                 .noneMatch(path -> solo.catalog
                         .read(view -> view.find(RelativePath.of(path)))
                         .isPresent());
-        work.assertWithin(new Work(6.5, 6.5, 0.0, 1.0));
+        work.assertWithin(new Work(6.5, 6.5, 0.0, 1.0, 7.5, 42));
     }
 
-    @Test
+    @RepeatedTest(2)
     void writingCommittedSmallFilesStaysWithinBudget() throws IOException {
         List<Runnable> commits = paths.stream()
                 .gather(Gatherers.windowFixed(FILES_PER_COMMIT))
@@ -148,10 +219,10 @@ final class BudgetTest {
         Work work = count(() -> commits.forEach(Runnable::run));
 
         assertThat(solo.files()).hasSize(FILES);
-        work.assertWithin(new Work(8.5, 4.5, 2.0, 0.0));
+        work.assertWithin(new Work(8.5, 4.5, 2.0, 0.0, 8.5, 42));
     }
 
-    @Test
+    @RepeatedTest(2)
     void applyingCommittedDeletionsStaysWithinBudget() throws IOException {
         write(SMALL_BYTES);
         solo.awaitSettled();
@@ -163,10 +234,10 @@ final class BudgetTest {
         Work work = count(() -> commits.forEach(solo::peerCommits));
 
         assertThat(solo.files()).isEmpty();
-        work.assertWithin(new Work(12.5, 11.5, 0.0, 0.0));
+        work.assertWithin(new Work(12.5, 11.5, 0.0, 0.0, 7.5, 29));
     }
 
-    @Test
+    @RepeatedTest(2)
     void applyingCommittedPermissionsReadsNoContent() throws IOException {
         write(MEDIUM_BYTES);
         solo.awaitSettled();
@@ -189,13 +260,13 @@ final class BudgetTest {
 
         assertThat(Files.getPosixFilePermissions(solo.folder.resolve(paths.getLast())))
                 .hasSize(2);
-        work.assertWithin(new Work(10.5, 1.5, 0.0, 1.0));
+        work.assertWithin(new Work(10.5, 1.5, 0.0, 1.0, 4.5, 23));
         assertThat(count(() -> solo.barrier(true)).hashPasses())
                 .as("in the next rescan")
                 .isZero();
     }
 
-    @Test
+    @RepeatedTest(2)
     void replacingSmallFilesStaysWithinBudget() throws IOException {
         write(SMALL_BYTES / 2);
         solo.awaitSettled();
@@ -207,10 +278,10 @@ final class BudgetTest {
         Work work = count(() -> commits.forEach(Runnable::run));
 
         assertThat(solo.files().values()).hasSize(FILES).allMatch(text -> text.length() == SMALL_BYTES);
-        work.assertWithin(new Work(31.5, 5.5, 3.0, 0.0));
+        work.assertWithin(new Work(31.5, 5.5, 3.0, 0.0, 9.5, 60));
     }
 
-    @Test
+    @RepeatedTest(2)
     void joiningFetchesMediumFilesInBatches() throws IOException {
         peer.padding = MEDIUM_BYTES;
         peer.installSnapshot(paths);
@@ -220,21 +291,25 @@ final class BudgetTest {
         assertThat(solo.files()).hasSize(FILES);
         assertThat(peer.sent()).isEqualTo(FILES);
         assertThat(peer.requests()).isLessThanOrEqualTo(FILES / 8);
-        work.assertWithin(new Work(13.5, 11.0, 1.0, 0.0));
+        work.assertWithin(new Work(13.5, 11.0, 1.0, 0.0, 5.5, 162));
     }
 
     private Work count(Runnable cause) throws IOException {
+        long allocatedBytes;
         try (Recording recording = new Recording()) {
             String methods = String.join(
                     ";",
                     MethodCalls.SYSTEM_CALL,
                     MethodCalls.HASH_PASS,
                     MethodCalls.COMPARISON,
-                    String.join(";", STORE_READS));
+                    String.join(";", STORE_READS),
+                    String.join(";", ROWS));
             recording.enable(MethodCalls.EVENT).with("period", "endChunk").with("filter", methods);
             recording.start();
+            long before = THREADS.getCurrentThreadAllocatedBytes();
             cause.run();
             solo.pass(Duration.ofSeconds(3));
+            allocatedBytes = THREADS.getCurrentThreadAllocatedBytes() - before;
             recording.stop();
             recording.dump(recorded);
         }
@@ -243,7 +318,9 @@ final class BudgetTest {
                 calls.sum(List.of(MethodCalls.SYSTEM_CALL)) / (double) FILES,
                 calls.sum(STORE_READS) / (double) FILES,
                 calls.sum(List.of(MethodCalls.HASH_PASS)) / (double) FILES,
-                calls.sum(List.of(MethodCalls.COMPARISON)) / (double) FILES);
+                calls.sum(List.of(MethodCalls.COMPARISON)) / (double) FILES,
+                calls.sum(ROWS) / (double) FILES,
+                isWarm ? allocatedBytes / 1024.0 / FILES : 0);
     }
 
     private void write(int sizeBytes) throws IOException {

@@ -233,6 +233,12 @@ public final class IncomingChanges {
         return new Unqueued(comparedIndex, held, isCatchingUp);
     }
 
+    /// Returns whether an entry is waiting to be written to the folder because of a commit.
+    public boolean isAnyCommitted() {
+        return !deferred.isEmpty()
+                || window.values().stream().anyMatch(one -> one.since != null || one.hasMissedCommits);
+    }
+
     boolean isAnyUnqueued() {
         return size() > queued;
     }

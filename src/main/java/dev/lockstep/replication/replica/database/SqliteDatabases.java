@@ -253,6 +253,11 @@ public final class SqliteDatabases implements Handling, LiveFiles {
     }
 
     @Override
+    public boolean isEmpty() {
+        return live.all().isEmpty();
+    }
+
+    @Override
     public Holds holds(List<PendingChange<Inode>> changes, Predicate<Inode> isReady, boolean isPartial) {
         return order.holds(changes, isReady, isPartial);
     }

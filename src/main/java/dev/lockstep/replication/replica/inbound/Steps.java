@@ -333,6 +333,11 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         }
     }
 
+    /// Runs one step outside a plan. The caller has to write the folder index.
+    public void rebase(Step.Rebase step) {
+        boolean _ = rebase(step.record(), step.instead());
+    }
+
     private boolean run(Step step) {
         return switch (step) {
             case Step.Create _, Step.OnItem _ ->

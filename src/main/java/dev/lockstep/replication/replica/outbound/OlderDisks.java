@@ -58,6 +58,13 @@ public final class OlderDisks implements TurnTaker {
         this.barrier = barrier;
     }
 
+    /// Returns whether a disk of the folder is older than the folder index, so that [#admit] has to see every
+    /// change.
+    boolean isAny() {
+        age.check();
+        return !age.older().isEmpty();
+    }
+
     /// Returns the local changes that may be proposed now. While an outdated disk is being brought up to date,
     /// changes that would only bring back old versions are discarded.
     List<List<Step.ProposedChange>> admit(List<List<Step.ProposedChange>> groups) {

@@ -22,6 +22,7 @@ import dev.lockstep.replication.replica.core.FolderTrees;
 import dev.lockstep.replication.replica.core.StageTimes;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.recovery.FirstTurn;
+import dev.lockstep.replication.scan.CloseOrder;
 import dev.lockstep.replication.scan.ClosedFile;
 import dev.lockstep.replication.scan.LocalChange;
 import dev.lockstep.replication.scan.LocalChange.Held;
@@ -40,9 +41,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which local changes are passed to [OpenProposals]. Every local change goes through this class. It
-/// collects the facts about each change, asks [OrderRules] for a verdict, and proposes the changes that may be
-/// sent. A change that is held back is checked again later. Only the control loop uses this class.
+/// Decides which local changes are passed to [OpenProposals]. Every local change goes through this class. It collects
+/// the facts about each change, asks [OrderRules] for a verdict, and proposes the changes that may be sent. A change
+/// that is held back is checked again later. [ProposingRuns] brings the plain changes, which need no verdict. Only the
+/// control loop uses this class.
 ///
 /// The rules are evaluated twice for each reconciliation plan. The first evaluation runs before the plan, and
 /// assumes that the plan will propose every change. Changes that would be held back even then are left out of the
@@ -174,6 +176,33 @@ public final class ProposalGate implements TurnTaker {
                 .flatMap(change -> change.ordered().stream())
                 .sorted()
                 .anyMatch(changes.relaxed()::releaseEdits);
+    }
+
+    // --- without a plan ---
+
+    /// Returns whether changes may be proposed without a plan at all.
+    boolean isOpenForRuns() {
+        return first.isCaughtUp() && !proposals.isAnyEarlier() && kinds().live().isEmpty() && !older.isAny();
+    }
+
+    CloseOrder order() {
+        return changes.order();
+    }
+
+    /// Returns those of the changes that nothing holds back but their order and their content.
+    List<Step.ProposedChange> unobstructed(List<Step.ProposedChange> plain) {
+        Map<Inode, HoldReason> obstacles =
+                checks.obstacles(plain.stream().map(List::of).toList(), times.nowNanos());
+        return plain.stream()
+                .filter(one -> !obstacles.containsKey(one.agreed().getFirst().inode()))
+                .toList();
+    }
+
+    /// Proposes a plain change that no earlier change holds back.
+    ///
+    /// @param file empty for a change of attributes
+    void propose(Step.ProposedChange plain, PendingChange<Inode> facts, Optional<ClosedFile> file) {
+        queue(List.of(plain), file.stream().toList(), List.of(facts));
     }
 
     // --- before a plan ---
@@ -311,20 +340,21 @@ public final class ProposalGate implements TurnTaker {
         Map<Inode, PendingChange<Inode>> facts = new HashMap<>();
         round.pending().forEach(change -> facts.put(change.subject(), change));
         for (List<Step.ProposedChange> group : groups) {
-            FailPoint.PROPOSING_PLANNED.pass();
-            for (Inode inode : Lineup.files(group)) {
-                ClosedFile file = survey.closed(inode).orElse(null);
-                if (file != null && timed.add(inode)) {
-                    times.proposed(inode, file.path(), file.queuedNanos());
-                }
-            }
-            proposals.add(
+            List<Inode> files = Lineup.files(group);
+            queue(
                     group,
-                    Lineup.files(group).stream()
-                            .map(facts::get)
-                            .filter(Objects::nonNull)
-                            .toList());
+                    files.stream()
+                            .filter(timed::add)
+                            .flatMap(file -> survey.closed(file).stream())
+                            .toList(),
+                    files.stream().map(facts::get).filter(Objects::nonNull).toList());
         }
+    }
+
+    private void queue(List<Step.ProposedChange> group, List<ClosedFile> saved, List<PendingChange<Inode>> facts) {
+        FailPoint.PROPOSING_PLANNED.pass();
+        saved.forEach(file -> times.proposed(file.item().inode(), file.path(), file.queuedNanos()));
+        proposals.add(group, facts);
     }
 
     /// Starts copying the large files among the changes to a majority of the voters.

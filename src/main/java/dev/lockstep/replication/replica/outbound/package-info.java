@@ -1,5 +1,5 @@
-/// Turns local changes into proposals, and records their outcomes in the folder index. In: the steps of a
-/// reconciliation plan that propose changes, changes requested through the API, and applied commits. Out:
+/// Turns local changes into proposals, and records their outcomes in the folder index. In: plain local changes, the
+/// steps of a reconciliation plan that propose changes, changes requested through the API, and applied commits. Out:
 /// proposals, copies of large files for a majority of the voters, and updated index records.
 ///
 /// ## Why is a saved file not committed yet?
@@ -8,7 +8,8 @@
 /// for which a change can be held back. A saved file passes these stages:
 ///
 /// 1. **Scan.** `Scans` debounces the event and reads the file, unless `Scanning` applies backpressure.
-/// 2. **Plan.** `Reconciler` creates a step that proposes the change.
+/// 2. **Plan.** `Reconciler` creates a step that proposes the change. [ProposingRuns] takes a plain change past this
+///    stage and the ordering rules, if no earlier file is waiting.
 /// 3. **Check.** [LocalChangeFacts], [ProposalChecks] and [OlderDisks] collect the reasons to wait, and
 ///    [ContentCopies] copies a file larger than 32 KiB to a majority of the voters.
 /// 4. **Order.** [ProposalGate] asks `OrderRules` for the verdict, and passes allowed changes to [OpenProposals].

@@ -216,6 +216,24 @@ public final class FolderScanner {
         });
     }
 
+    /// Returns whether the event of a rename to the path is an echo: the path has the file that this node has
+    /// placed there, and a comparison would find it unchanged. This costs one statx(2).
+    public boolean isEcho(RelativePath path) {
+        IndexRecord record = index.at(path);
+        if (record == null
+                || !(record.content() instanceof Content.File)
+                || !record.isOrdinary()
+                || record.stamp().lists() == null
+                || owners.xattrs().isIncomplete(record.stamp())
+                || observation.isDiffering(record.inode())
+                || undecided.contains(record.inode())
+                || !path.equals(observation.path(record.diskName()))) {
+            return false;
+        }
+        Stamp stamp = Io.orNull(() -> root.stat(path));
+        return stamp != null && stamp.isUnchangedSince(record.stamp()) && proof.isProof(record, stamp, Cause.MOVED);
+    }
+
     /// Returns whether a program may have a new file open. This method asks the kernel instead of waiting for a
     /// close event, because a new hard link never gets such an event.
     private boolean mayBeOpen(RelativePath path, Stamp stamp) {

@@ -1,0 +1,237 @@
+package dev.lockstep.replication.replica.outbound;
+
+import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.disk.index.DiskName;
+import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
+import dev.lockstep.replication.order.Completion;
+import dev.lockstep.replication.order.OrderRules;
+import dev.lockstep.replication.order.PendingChange;
+import dev.lockstep.replication.order.PendingChange.ChangeKind;
+import dev.lockstep.replication.order.PendingChange.Pace;
+import dev.lockstep.replication.order.PendingChange.Place;
+import dev.lockstep.replication.order.PendingChange.Span;
+import dev.lockstep.replication.reconcile.Disk;
+import dev.lockstep.replication.reconcile.Item;
+import dev.lockstep.replication.reconcile.PlainChanges;
+import dev.lockstep.replication.reconcile.Reconciler;
+import dev.lockstep.replication.reconcile.Step;
+import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.OutgoingChanges;
+import dev.lockstep.replication.scan.CloseOrder;
+import dev.lockstep.replication.scan.ClosedFile;
+import dev.lockstep.replication.scan.Scans;
+import dev.lockstep.replication.scan.UnscannedFiles;
+import dev.lockstep.replication.scan.observed.FolderRules;
+import dev.lockstep.replication.scan.observed.Observation;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Proposes plain local changes without a plan. Only the control loop uses this class.
+///
+/// Changes of attributes come first, because they wait for nothing. Saved files follow in the order of their events, up
+/// to the first one that is not plain or not ready. That order is stricter than the ordering rules, so they are not
+/// asked. Everything else is left to the next plan.
+public final class ProposingRuns {
+    private final FolderTrees trees;
+    private final Observation observation;
+    private final OutgoingChanges outgoing;
+    private final Scans scans;
+    private final CloseOrder order;
+    private final ProposalGate gate;
+    private final ProposedContents contents;
+    private final Supplier<Reconciler.Folder> folder;
+    private final Consumer<Step.Rebase> rebase;
+
+    /// @param rebase writes the index record of a file that was saved over another one
+    public ProposingRuns(
+            FolderTrees trees,
+            Scans scans,
+            ProposalGate gate,
+            OpenProposals proposals,
+            Supplier<Reconciler.Folder> folder,
+            Consumer<Step.Rebase> rebase) {
+        this.trees = trees;
+        this.observation = trees.observation();
+        this.outgoing = trees.outgoing();
+        this.scans = scans;
+        this.order = gate.order();
+        this.gate = gate;
+        this.contents = proposals.contents();
+        this.folder = folder;
+        this.rebase = rebase;
+    }
+
+    /// Proposes the changes that are plain and ready.
+    ///
+    /// @return whether bulk work is waiting for a copy or for events, and no other file could pass it. A plan would
+    ///     then only hold the files back
+    public boolean advance(long nowNanos) {
+        if ((outgoing.toCompare().isEmpty() && outgoing.parked().isEmpty())
+                // New directories that are still to be listed may contain earlier files.
+                || scans.isFindingMore()
+                || observation.pressure() != Disk.Pressure.NONE
+                || !gate.isOpenForRuns()) {
+            return false;
+        }
+        PlainChanges plain = new PlainChanges(folder.get());
+        trees.catalog()
+                .walk(view -> plain.replacements(view, outgoing.toCompare()))
+                .forEach(rebase);
+        trees.index().write();
+        List<ClosedFile> saved = order.waiting(outgoing.parked());
+        saved.sort(Comparator.comparing(ClosedFile::closing));
+        Optional<List<Item>> touched = withoutPosition(saved);
+        return touched.isPresent()
+                && proposeAttributes(touched.get(), plain, nowNanos)
+                && proposeFiles(saved, plain, nowNanos);
+    }
+
+    /// Returns the changed entries besides the saved files, if they can all be changes of attributes. Files that
+    /// are open for writing are left out, because nothing waits for them.
+    private Optional<List<Item>> withoutPosition(List<ClosedFile> saved) {
+        if (trees.backlog().hasMissed()) {
+            return Optional.empty();
+        }
+        Set<Inode> known = saved.stream().map(file -> file.item().inode()).collect(Collectors.toSet());
+        List<Item> touched = new ArrayList<>();
+        for (Inode file : Stream.concat(outgoing.toCompare().stream(), outgoing.parked().stream())
+                .toList()) {
+            Item item = observation.item(file);
+            IndexRecord record = trees.index().record(file);
+            // A rename or deletion waits until no proposal is pending, which might never happen beside runs.
+            if (record != null
+                    && (item == null
+                            ? observation.isComplete()
+                            : !item.diskName().equals(record.diskName()))) {
+                return Optional.empty();
+            }
+            if (item == null || known.contains(file) || !observation.isDiffering(file) || isOpen(item)) {
+                continue;
+            }
+            if (record == null || !item.isRead() || !item.content().equals(record.content())) {
+                return Optional.empty();
+            }
+            if (!item.attributes().equals(record.attributes())) {
+                touched.add(item);
+            }
+        }
+        return Optional.of(touched);
+    }
+
+    private boolean isOpen(Item item) {
+        RelativePath path = observation.path(item.diskName());
+        return path != null && (item.isOpen() || scans.mayBeOpen(path)) && isUnordered(path);
+    }
+
+    private boolean isUnordered(RelativePath path) {
+        return order.names().orderedAbove(path).isEmpty() && !FolderRules.FILES.contains(path.name());
+    }
+
+    /// Returns whether all the changes were proposed.
+    private boolean proposeAttributes(List<Item> touched, PlainChanges plain, long nowNanos) {
+        List<Step.ProposedChange> changes = gate.unobstructed(trees.catalog()
+                .walk(view -> touched.stream()
+                        .filter(item -> isUnordered(pathOf(item.diskName())))
+                        .flatMap(item -> plain.proposalFor(view, item).stream())
+                        .toList()));
+        Span span = new Span(Optional.empty(), Completion.EARLIEST, Completion.EARLIEST, nowNanos, nowNanos, false);
+        for (Step.ProposedChange change : changes) {
+            IndexRecord file = change.agreed().getFirst();
+            gate.propose(
+                    change,
+                    facts(file.inode(), ChangeKind.OTHER, pathOf(file.diskName()), span, Pace.USUAL),
+                    Optional.empty());
+        }
+        return changes.size() == touched.size();
+    }
+
+    private RelativePath pathOf(DiskName observed) {
+        return Objects.requireNonNull(observation.path(observed));
+    }
+
+    /// Returns the result of [#advance].
+    private boolean proposeFiles(List<ClosedFile> saved, PlainChanges plain, long nowNanos) {
+        UnscannedFiles unscanned = order.unscanned();
+        List<ClosedFile> ready = saved.stream()
+                .takeWhile(file -> isConfirmed(file, unscanned) && !lacksCopy(file))
+                .toList();
+        List<Step.ProposedChange> changes = proposals(ready, plain);
+        int count = 0;
+        while (count < changes.size() && isOf(changes.get(count), ready.get(count))) {
+            ClosedFile file = ready.get(count);
+            Span span = new Span(
+                    Optional.empty(), file.first(), file.closing(), file.sinceNanos(), file.savedNanos(), false);
+            ChangeKind kind = file.isNew() ? ChangeKind.NEW_FILE : ChangeKind.EDIT;
+            gate.propose(
+                    changes.get(count++),
+                    facts(file.item().inode(), kind, file.path(), span, unscanned.paceOf(file)),
+                    Optional.of(file));
+        }
+        List<ClosedFile> rest = saved.subList(count, saved.size());
+        return count == ready.size() && isBulkWaiting(rest, unscanned, nowNanos) && beginCopies(rest, plain);
+    }
+
+    /// Returns whether all files that were completed before this one have been scanned.
+    private static boolean isConfirmed(ClosedFile file, UnscannedFiles unscanned) {
+        return file.horizon().isPresent()
+                && !unscanned.isAnyBefore(file.closing(), file.horizon().getAsLong(), RelativePath.ROOT);
+    }
+
+    private boolean lacksCopy(ClosedFile file) {
+        return file.item().content() instanceof Content.File content && contents.lacksCopy(content);
+    }
+
+    /// Returns the proposals of the files up to the first one that is not plain, without those that are held back.
+    private List<Step.ProposedChange> proposals(List<ClosedFile> files, PlainChanges plain) {
+        return gate.unobstructed(trees.catalog()
+                .walk(view -> files.stream()
+                        .map(file ->
+                                file.path().equals(observation.path(file.item().diskName())) && isUnordered(file.path())
+                                        ? plain.proposalFor(view, file.item())
+                                        : Optional.<Step.ProposedChange>empty())
+                        .takeWhile(Optional::isPresent)
+                        .map(Optional::orElseThrow)
+                        .toList()));
+    }
+
+    private static boolean isOf(Step.ProposedChange change, ClosedFile file) {
+        return change.agreed().getFirst().inode().equals(file.item().inode());
+    }
+
+    private static boolean isBulkWaiting(List<ClosedFile> files, UnscannedFiles unscanned, long nowNanos) {
+        return !files.isEmpty()
+                && unscanned.paceOf(files.getFirst()) == Pace.IN_BULK_COPY
+                && files.stream().allMatch(file -> switch (unscanned.paceOf(file)) {
+                    case IN_BULK_COPY -> true;
+                    case USUAL -> nowNanos - file.savedNanos() < OrderRules.OVERTAKE_AFTER_NANOS;
+                    case BESIDE_BULK_COPY, SLOW -> false;
+                });
+    }
+
+    /// Starts copying the large files among the waiting ones to the voters. Returns false if one of them needs a
+    /// plan.
+    private boolean beginCopies(List<ClosedFile> waiting, PlainChanges plain) {
+        List<ClosedFile> large = waiting.stream()
+                .filter(file -> file.item().content() instanceof Content.File content
+                        && contents.lacksCopy(content)
+                        && contents.copies().obstacle(content).isEmpty())
+                .toList();
+        List<Step.ProposedChange> changes = proposals(large, plain);
+        changes.forEach(contents::ensureCopied);
+        return changes.size() == large.size();
+    }
+
+    private static PendingChange<Inode> facts(Inode file, ChangeKind kind, RelativePath path, Span span, Pace pace) {
+        return new PendingChange<>(file, kind, new Place(path, Optional.empty()), span, pace, Optional.empty());
+    }
+}

@@ -1,0 +1,113 @@
+package dev.lockstep.replication.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.benchmark.MethodCalls;
+import dev.lockstep.replication.watch.Hint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/// Tests which local changes are proposed without a reconciliation plan.
+@Isolated // The flight recorder counts the calls of all threads.
+final class ProposingRunsTest {
+    /// The calls by which a plan decides to propose a file.
+    private static final List<String> PLANNED = List.of(
+            "dev.lockstep.replication.reconcile.Reconciler::lackingAt",
+            "dev.lockstep.replication.reconcile.ProposalSteps::change");
+
+    private SoloFolder solo;
+    private Path recorded;
+
+    @BeforeEach
+    void start(@TempDir Path home) throws IOException {
+        recorded = home.resolve("calls.jfr");
+        solo = new SoloFolder(home);
+        solo.wallClock = () -> Instant.now().plusSeconds(60);
+        for (String name : List.of("edited", "replaced", "private")) {
+            Files.writeString(solo.folder.resolve(name), "old");
+        }
+        solo.start();
+        solo.pass(Duration.ofSeconds(3));
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        solo.close();
+    }
+
+    @Test
+    void plainChangesBecomeOneProposalWithoutAPlan() throws IOException {
+        int proposals = solo.proposals();
+        save("new", "created");
+        save("edited", "edited in place");
+        Files.setPosixFilePermissions(solo.folder.resolve("private"), PosixFilePermissions.fromString("rw-------"));
+        hint("private", Hint.Cause.ATTRIBUTES);
+
+        assertThat(plannedChanges()).isZero();
+
+        assertThat(solo.proposals()).isEqualTo(proposals + 1);
+        assertThat(solo.entry("new").content()).isEqualTo(SoloFolder.file("created"));
+        assertThat(solo.entry("edited").content()).isEqualTo(SoloFolder.file("edited in place"));
+        assertThat(solo.entry("private").attributes().mode()).isEqualTo(0600);
+    }
+
+    @Test
+    void fileThatIsSavedByARenameKeepsItsEntry() throws IOException {
+        EntryId before = solo.entry("replaced").id();
+        Path written = Files.writeString(solo.folder.resolve("replaced.new"), "saved over");
+        Files.move(written, solo.folder.resolve("replaced"), StandardCopyOption.ATOMIC_MOVE);
+        solo.replica().hint(new Hint.Moved(RelativePath.of("replaced.new"), RelativePath.of("replaced")));
+
+        assertThat(plannedChanges()).isZero();
+
+        assertThat(solo.entry("replaced").id()).isEqualTo(before);
+        assertThat(solo.entry("replaced").content()).isEqualTo(SoloFolder.file("saved over"));
+    }
+
+    @Test
+    void editOfAFileThatAnotherNodeHasChangedIsLeftToAPlan() throws IOException {
+        save("edited", "my version");
+        solo.peerEdits("edited", "their version");
+
+        assertThat(plannedChanges()).isPositive();
+
+        assertThat(solo.files().values()).contains("my version", "their version");
+        assertThat(solo.conflictCopies()).hasSize(1);
+    }
+
+    private void save(String path, String text) throws IOException {
+        Files.writeString(solo.folder.resolve(path), text);
+        hint(path, Hint.Cause.CLOSED);
+    }
+
+    private void hint(String path, Hint.Cause cause) {
+        solo.replica().hint(new Hint.Dirty(RelativePath.of(path), cause));
+    }
+
+    /// Lets the node work, and returns how often a plan has decided to propose a file.
+    private long plannedChanges() throws IOException {
+        try (Recording recording = new Recording()) {
+            recording.enable(MethodCalls.EVENT).with("period", "endChunk").with("filter", String.join(";", PLANNED));
+            recording.start();
+            solo.pass(Duration.ofSeconds(3));
+            recording.stop();
+            recording.dump(recorded);
+        }
+        return new MethodCalls(RecordingFile.readAllEvents(recorded)).sum(PLANNED);
+    }
+}
