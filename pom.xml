@@ -44,7 +44,7 @@
          The processes can share the memory pages of the ahead-of-time cache only if it is not mapped at a random address.
          With the flight recorder, each node parses its settings when Ratis registers an MBean; packages do not contain it.
          Verifying classes and generating accessors for reflection also slow down each start. -->
-    <lockstep.it.flags>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0 -XX:-PrintWarnings -XX:-FlightRecorder -XX:-BytecodeVerificationRemote -Djdk.reflect.useNativeAccessorOnly=true ${memory.flags}</lockstep.it.flags>
+    <lockstep.it.flags>-XX:TieredStopAtLevel=1 -XX:Tier0InvokeNotifyFreqLog=7 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0 -XX:-PrintWarnings -XX:-FlightRecorder -XX:-BytecodeVerificationRemote -Djdk.reflect.useNativeAccessorOnly=true ${memory.flags}</lockstep.it.flags>
     <!-- The number of test JVMs that run in parallel. Integration tests spend a third of their time waiting. -->
     <unit.forks>1C</unit.forks>
     <it.forks>1.5C</it.forks>
