@@ -12,9 +12,9 @@ public enum HeapBudget {
     /// Paths and subtrees that wait for a scan. The control loop stops taking events.
     DIRTY_PATHS(6),
     /// The names in the directories that are being scanned. Further names are spilled to disk.
-    LISTINGS(4),
+    LISTINGS(2),
     /// Changed files that wait to be read. The latest ones are spilled to disk.
-    SCAN_QUEUE(4),
+    SCAN_QUEUE(8),
     /// The order of deletions and renames. It is spilled to disk for ordered directories, and estimated for others.
     NAME_EVENTS(4),
     /// Local changes between their scan and their commit. Further files stay unread in the scan queue.
@@ -38,9 +38,9 @@ public enum HeapBudget {
     /// Entries of the catalog. The least recently used are evicted.
     CATALOG_CACHE(2),
     /// The paths of directories, and whether they are ordered. The caches are cleared.
-    DIRECTORY_CACHES(6),
+    DIRECTORY_CACHES(5),
     /// The latencies of recent edits. The oldest are forgotten.
-    EDIT_TRACES(2),
+    EDIT_TRACES(1),
     /// Requests to the HTTP API. Further requests are refused.
     REQUESTS(32);
 

@@ -45,6 +45,9 @@ final class Draft {
     private final DeletedDirectories deletedDirectories;
     private final Map<EntryId, Optional<Stored>> known = new HashMap<>();
 
+    /// Caches [#directoryPath] until a directory changes.
+    private final Map<EntryId, RelativePath> directoryPaths = new HashMap<>();
+
     private NavigableMap<EntryId, Optional<Entry>> entries = new TreeMap<>();
     private NavigableMap<CatalogName, Optional<EntryId>> links = new TreeMap<>();
     private List<Applied.Superseded> superseded = new ArrayList<>();
@@ -93,6 +96,10 @@ final class Draft {
         return id == null ? null : entry(Keys.id(id));
     }
 
+    RelativePath directoryPath(EntryId directory) {
+        return directoryPath(directory, this::entry, directoryPaths);
+    }
+
     boolean hasChildren(EntryId directory) {
         CatalogName first = new CatalogName(directory, FIRST_NAME);
         CatalogName end = new CatalogName(new EntryId(directory.value() + 1), FIRST_NAME);
@@ -134,9 +141,16 @@ final class Draft {
             noteSuperseded(old, entry);
         }
         noteStep(old, entry, HistoryRecord.What.DELETED);
-        entries.put(entry.id(), Optional.of(entry));
+        set(entry, Optional.of(entry));
         if (!isLinked) {
             links.put(name, Optional.of(entry.id()));
+        }
+    }
+
+    private void set(Entry entry, Optional<Entry> state) {
+        entries.put(entry.id(), state);
+        if (entry.content().isDirectory()) {
+            directoryPaths.clear();
         }
     }
 
@@ -157,7 +171,7 @@ final class Draft {
         detach(entry);
         noteSuperseded(entry, null);
         noteStep(entry, null, what);
-        entries.put(entry.id(), Optional.empty());
+        set(entry, Optional.empty());
         if (entry.content().isDirectory() && format() >= CommandCodec.DELETED_DIRECTORIES) {
             deletedDirectories.add(entry);
         }
@@ -204,6 +218,7 @@ final class Draft {
             return true;
         }
         entries = entriesBefore;
+        directoryPaths.clear();
         links = linksBefore;
         superseded = supersededBefore;
         steps = stepsBefore;
@@ -282,7 +297,6 @@ final class Draft {
     ///
     /// @param batch the batch that [#write] has already filled
     List<Journal.Difference> differences(Set<EntryId> touched, OrderedStore.Batch batch) {
-        Map<EntryId, RelativePath> directories = new HashMap<>();
         Map<EntryId, RelativePath> formerDirectories = new HashMap<>();
         Set<EntryId> released = steps.stream()
                 .filter(step -> step.what() == HistoryRecord.What.RELEASED)
@@ -295,8 +309,12 @@ final class Draft {
             if (old == null && entry == null) {
                 continue;
             }
-            RelativePath from = old == null ? null : path(old.entry(), this::storedEntry, formerDirectories);
-            RelativePath path = entry == null ? from : path(entry, this::entry, directories);
+            RelativePath from = old == null
+                    ? null
+                    : directoryPath(old.entry().parent(), this::storedEntry, formerDirectories)
+                            .child(old.entry().name());
+            RelativePath path =
+                    entry == null ? from : directoryPath(entry.parent()).child(entry.name());
             differences.add(new Journal.Difference(
                     Journal.what(old == null ? null : old.entry(), entry, released.contains(id)),
                     Objects.requireNonNull(path),
@@ -322,18 +340,18 @@ final class Draft {
     }
 
     /// @param directories a cache of directory paths, which this method extends
-    private static RelativePath path(
-            Entry entry, Function<EntryId, @Nullable Entry> tree, Map<EntryId, RelativePath> directories) {
-        RelativePath directory = directories.get(entry.parent());
+    private static RelativePath directoryPath(
+            EntryId id, Function<EntryId, @Nullable Entry> tree, Map<EntryId, RelativePath> directories) {
+        RelativePath directory = directories.get(id);
         if (directory == null) {
             Deque<Name> names = new ArrayDeque<>();
-            for (Entry at = tree.apply(entry.parent()); at != null; at = tree.apply(at.parent())) {
+            for (Entry at = tree.apply(id); at != null; at = tree.apply(at.parent())) {
                 names.addFirst(at.name());
             }
             directory = new RelativePath(List.copyOf(names));
-            directories.put(entry.parent(), directory);
+            directories.put(id, directory);
         }
-        return directory.child(entry.name());
+        return directory;
     }
 
     private void noteSuperseded(Entry old, @Nullable Entry now) {

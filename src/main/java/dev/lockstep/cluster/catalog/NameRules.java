@@ -7,7 +7,6 @@ import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.EntryPath;
-import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.Outcome;
 import dev.lockstep.base.model.RelativePath;
@@ -18,7 +17,6 @@ import dev.lockstep.cluster.catalog.records.CatalogName;
 import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.HistoryRecord;
 import dev.lockstep.cluster.catalog.records.Keys;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -109,12 +107,13 @@ final class NameRules {
     RelativePath destination(EntryPath entryPath) {
         List<EntryPath.Ancestor> steps = entryPath.ancestors();
         int known = lastKnown(steps);
-        Entry directory = known < 0 ? null : tree.entry(steps.get(known).id());
-        List<Name> names = new ArrayList<>(
-                directory == null ? List.of() : path(CatalogName.of(directory)).names());
-        steps.subList(known + 1, steps.size()).forEach(step -> names.add(step.name()));
-        names.add(entryPath.name());
-        return new RelativePath(names);
+        RelativePath directory = known < 0
+                ? RelativePath.ROOT
+                : tree.directoryPath(steps.get(known).id());
+        for (EntryPath.Ancestor step : steps.subList(known + 1, steps.size())) {
+            directory = directory.child(step.name());
+        }
+        return directory.child(entryPath.name());
     }
 
     /// Returns the position in `steps` of the deepest parent directory that can still be found by its id, or -1
@@ -195,11 +194,7 @@ final class NameRules {
     }
 
     RelativePath path(CatalogName catalogName) {
-        List<Name> names = new ArrayList<>(List.of(catalogName.name()));
-        for (Entry above = tree.entry(catalogName.parent()); above != null; above = tree.entry(above.parent())) {
-            names.add(above.name());
-        }
-        return new RelativePath(names.reversed());
+        return tree.directoryPath(catalogName.parent()).child(catalogName.name());
     }
 
     /// Renames an entry to a conflict name in the same directory, to free the entry's name for a directory.

@@ -24,6 +24,7 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.owners.Owners;
 import dev.lockstep.disk.owners.Precedent;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -88,9 +89,17 @@ public final class Staging {
             Location at,
             Stamp stamp,
             boolean isTaken,
-            @Nullable FileHandle open) {
+            @Nullable FileHandle open) implements Closeable {
         Staged(Location at, Stamp stamp, boolean isTaken) {
             this(at, stamp, isTaken, null);
+        }
+
+        /// Closes the file if it is still open.
+        @Override
+        public void close() throws IOException {
+            if (open != null) {
+                open.close();
+            }
         }
     }
 
@@ -215,13 +224,13 @@ public final class Staging {
     private @Nullable Staged stageFile(Entry entry, Content.File file, Location at, boolean isExchanged, Precedent like)
             throws IOException {
         Bytes inline = contents.inline().get(file.digest());
-        boolean isBeside = at.directory().equals(beside);
+        boolean isBeside = at.isDirectlyIn(beside);
         boolean isLarge = inline == null && file.sizeBytes() > PROMPT_BYTES_MAX;
         if (inline == null
                 && isBeside
                 && (!isLarge || contents.files().isStagedAndRead(file.digest()))
                 && contents.staged().take(file.digest(), at.path())) {
-            return adopt(entry, at, isExchanged, like);
+            return adopt(entry, at, like);
         }
         boolean isOutsideLog = inline == null && file.sizeBytes() > Limits.INLINE_BYTES_MAX;
         if (isBeside && (isLarge || (isOutsideLog && !contents.fits(file.sizeBytes())))) {
@@ -243,22 +252,26 @@ public final class Staging {
         if (inline == null && !contents.has(file.digest())) {
             return null;
         }
-        if (inline != null && staysOpen(entry, isExchanged)) {
-            return writeOpen(entry, inline, at, like);
-        }
         // Write the file under another name first. After a crash, a half-written file at `at` would be
         // mistaken for a user's edit. The reason is that the later swap moves the user's file from the folder
         // to `at`.
         Location part = isExchanged ? at.directory().child(Name.of(PART + incarnation + "." + count)) : at;
-        Stamp stamp = write(entry, file, inline, part, like);
-        if (stamp != null && isExchanged) {
-            part.root().rename(part.path(), at.root(), at.path(), RenameMode.REPLACE);
-            FailPoint.STAGING_NAMED.pass();
-        }
+        Staged written = write(entry, file, inline, part, like);
         if (!isBeside && inline == null) {
             contents.staged().markCopied(file.digest());
         }
-        return stamp == null ? null : new Staged(at, stamp, false);
+        return written == null || !isExchanged ? written : rename(written, at);
+    }
+
+    private Staged rename(Staged written, Location to) throws IOException {
+        try {
+            written.at().root().rename(written.at().path(), to.root(), to.path(), RenameMode.REPLACE);
+        } catch (IOException refused) {
+            written.close();
+            throw refused;
+        }
+        FailPoint.STAGING_NAMED.pass();
+        return new Staged(to, written.stamp(), false, written.open());
     }
 
     /// A task that copies local file data to a staging directory on another disk.
@@ -301,20 +314,23 @@ public final class Staging {
         return taken;
     }
 
-    private @Nullable Stamp write(Entry entry, Content.File file, @Nullable Bytes inline, Location at, Precedent like)
+    private @Nullable Staged write(Entry entry, Content.File file, @Nullable Bytes inline, Location at, Precedent like)
             throws IOException {
-        boolean isWritten = false;
-        try (FileHandle target = at.root().createExclusive(at.path(), 0600)) {
+        Staged written = null;
+        FileHandle target = at.root().createExclusive(at.path(), 0600);
+        try {
             if (inline != null) {
                 target.write(inline.buffer(), 0);
             } else if (!contents.copyTo(file, target)) {
                 return null;
             }
-            Stamp stamp = finish(entry, target, like);
-            isWritten = true;
-            return stamp;
+            written = new Staged(at, finish(entry, target, like), false, staysOpen(entry) ? target : null);
+            return written;
         } finally {
-            if (!isWritten) {
+            if (written == null || written.open() == null) {
+                target.close();
+            }
+            if (written == null) {
                 at.root().unlink(at.path());
             }
         }
@@ -322,27 +338,14 @@ public final class Staging {
 
     /// Returns whether the staged file should stay open until it has been renamed into the folder. An executable
     /// is never kept open, because Linux refuses to run a file that is open for writing.
-    private static boolean staysOpen(Entry entry, boolean isExchanged) {
-        return !isExchanged && (entry.attributes().mode() & EXECUTABLE) == 0;
-    }
-
-    private Staged writeOpen(Entry entry, Bytes inline, Location at, Precedent like) throws IOException {
-        FileHandle target = at.root().createExclusive(at.path(), 0600);
-        try {
-            target.write(inline.buffer(), 0);
-            return new Staged(at, finish(entry, target, like), false, target);
-        } catch (IOException refused) {
-            target.close();
-            at.root().unlink(at.path());
-            throw refused;
-        }
+    private static boolean staysOpen(Entry entry) {
+        return (entry.attributes().mode() & EXECUTABLE) == 0;
     }
 
     /// Applies the replicated attributes to a downloaded file, unless the file already has these attributes.
-    private Staged adopt(Entry entry, Location at, boolean isExchanged, Precedent like) throws IOException {
+    private Staged adopt(Entry entry, Location at, Precedent like) throws IOException {
         // A read-only file cannot be opened for writing.
-        FileHandle file =
-                staysOpen(entry, isExchanged) ? Io.orNull(() -> at.root().openWrite(at.path())) : null;
+        FileHandle file = staysOpen(entry) ? Io.orNull(() -> at.root().openWrite(at.path())) : null;
         if (file == null) {
             return new Staged(at, give(entry, at, like), true);
         }
@@ -403,9 +406,7 @@ public final class Staging {
     /// Undoes [#stage] for a file that was not moved into the folder after all. A downloaded file is moved back
     /// to the directory `staged`. A file that was only a copy is deleted.
     public void giveBack(Content content, Staged staged) throws IOException {
-        if (staged.open() != null) {
-            staged.open().close();
-        }
+        staged.close();
         if (content instanceof Content.File file && staged.isTaken()) {
             removeExtended(staged);
             contents.staged().restage(file.digest(), staged.at().path());

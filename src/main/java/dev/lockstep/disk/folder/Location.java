@@ -14,4 +14,8 @@ public record Location(FolderRoot root, RelativePath path, boolean isInFolder) {
     public Location directory() {
         return new Location(root, path.parent(), isInFolder);
     }
+
+    public boolean isDirectlyIn(Location directory) {
+        return root.equals(directory.root) && path.parent().equals(directory.path);
+    }
 }

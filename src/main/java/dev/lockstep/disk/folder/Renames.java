@@ -100,11 +100,13 @@ public final class Renames {
     /// @param unused finds an unused temporary path outside the folder
     /// @param owner moves the old file back into the folder if the swap fails. This happens if a program creates
     ///     a file with the same name during the gap
-    public static void exchange(Location shown, Location hidden, Io.Supplier<Location> unused, Owner owner)
+    /// @return whether a single rename has swapped the files
+    public static boolean exchange(Location shown, Location hidden, Io.Supplier<Location> unused, Owner owner)
             throws IOException {
         try {
             // With this order of arguments, the last inotify event for the name is MOVED_TO and not MOVED_FROM.
             exchange(shown, hidden);
+            return true;
         } catch (FolderException refused) {
             refused.rethrowUnless(Errno.UNSUPPORTED);
             Location between = unused.get();
@@ -116,6 +118,7 @@ public final class Renames {
                 throw taken;
             }
             between.root().rename(between.path(), hidden.root(), hidden.path(), RenameMode.REPLACE);
+            return false;
         }
     }
 

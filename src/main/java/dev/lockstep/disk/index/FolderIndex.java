@@ -566,12 +566,13 @@ public final class FolderIndex implements AutoCloseable {
         records.put(
                 file, record.stamp().lists() == null ? record.with(Owners.withoutLists(record.attributes())) : record);
         pending.add(new Write(key(BY_INODE, file), RecordBytes.encode(record, encoding)));
-        if (!file.equals(diskNames.get(record.diskName()))) {
+        // No key refers to a file without a record, so the keys of a new record are written without a lookup.
+        if (before == null || !file.equals(diskNames.get(record.diskName()))) {
             setName(record, file);
         }
         if (record.isSpare()) {
             pending.add(new Write(with(key(SPARE, record.id().value()), inode), NOTHING));
-        } else if (!file.equals(mains.get(record.id()))) {
+        } else if (before == null || !file.equals(mains.get(record.id()))) {
             mains.put(record.id(), file);
             pending.add(new Write(key(BY_ENTRY, record.id().value()), inode));
         }

@@ -1,6 +1,9 @@
 package dev.lockstep.disk.linux;
 
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The kernel's reason for a failure. The errno numbers are the same on all architectures except a few old ones.
 @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list
@@ -38,7 +41,9 @@ public enum Errno {
     NO_MEMORY("the kernel is out of memory", 12),
     OTHER("the operation failed");
 
-    private static final List<Errno> ALL = List.of(values());
+    private static final Map<Integer, Errno> BY_NUMBER = Stream.of(values())
+            .flatMap(errno -> errno.numbers.stream().map(number -> Map.entry(number, errno)))
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
     private final String text;
     private final List<Integer> numbers;
@@ -49,12 +54,7 @@ public enum Errno {
     }
 
     public static Errno of(int number) {
-        for (Errno errno : ALL) {
-            if (errno.numbers.contains(number)) {
-                return errno;
-            }
-        }
-        return OTHER;
+        return BY_NUMBER.getOrDefault(number, OTHER);
     }
 
     /// A short description for the user.

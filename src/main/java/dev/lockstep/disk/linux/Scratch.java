@@ -5,7 +5,7 @@ import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.Name;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +23,10 @@ public final class Scratch {
     private final MemorySegment errno = arena.allocate(NativeCalls.CAPTURE);
     private final MemorySegment path = arena.allocate(PATH_BYTES_MAX + 8L, 8);
     private final MemorySegment struct = arena.allocate(STRUCT_BYTES, 8);
+
+    /// A view of `path`. In code that C1 has compiled, a buffer is written much faster than a segment.
+    private final ByteBuffer pathBytes = path.asByteBuffer();
+
     private @Nullable MemorySegment io;
 
     MemorySegment errno() {
@@ -48,19 +52,19 @@ public final class Scratch {
     ///
     /// @return the address of the path
     public long put(List<Name> names, int from, int to) {
-        long at = 0;
+        int at = 0;
         for (int i = from; i < to; i++) {
             if (i > from) {
-                path.set(ValueLayout.JAVA_BYTE, at++, (byte) '/');
+                pathBytes.put(at++, (byte) '/');
             }
             byte[] name = names.get(i).bytes().unsafeArray();
-            MemorySegment.copy(name, 0, path, ValueLayout.JAVA_BYTE, at, name.length);
+            pathBytes.put(at, name);
             at += name.length;
         }
         if (at == 0) {
-            path.set(ValueLayout.JAVA_BYTE, at++, (byte) '.');
+            pathBytes.put(at++, (byte) '.');
         }
-        path.set(ValueLayout.JAVA_BYTE, at, (byte) 0);
+        pathBytes.put(at, (byte) 0);
         return path.address();
     }
 
@@ -80,23 +84,23 @@ public final class Scratch {
     }
 
     public long put(Name name) {
-        return putText(path, name.bytes());
+        return putPath(0, name.bytes());
     }
 
     /// @param text the string argument to write, which has at most `PATH_BYTES_MAX - 1` bytes
     public long put(Bytes text) {
-        return putText(path, text);
+        return putPath(0, text);
     }
 
     /// Writes a second string argument into a separate buffer, so that the first argument is not overwritten.
     public long putSecond(Bytes text) {
-        return putText(io(), text);
+        io().asByteBuffer().put(text.unsafeArray()).put((byte) 0);
+        return io().address();
     }
 
     /// Writes an empty path, for calls that identify the entry only by its descriptor.
     public long putNothing() {
-        path.set(ValueLayout.JAVA_BYTE, 0, (byte) 0);
-        return path.address();
+        return putPath(0, Bytes.EMPTY);
     }
 
     /// Writes the path in `/proc/self/fd` that leads to the open file itself.
@@ -108,15 +112,12 @@ public final class Scratch {
     /// and no directory descriptor.
     public long putBelow(int directory, Name name) {
         byte[] start = ("/proc/self/fd/" + directory + "/").getBytes(StandardCharsets.US_ASCII);
-        MemorySegment.copy(start, 0, path, ValueLayout.JAVA_BYTE, 0, start.length);
-        putText(path.asSlice(start.length), name.bytes());
-        return path.address();
+        pathBytes.put(0, start);
+        return putPath(start.length, name.bytes());
     }
 
-    private static long putText(MemorySegment target, Bytes text) {
-        byte[] array = text.unsafeArray();
-        MemorySegment.copy(array, 0, target, ValueLayout.JAVA_BYTE, 0, array.length);
-        target.set(ValueLayout.JAVA_BYTE, array.length, (byte) 0);
-        return target.address();
+    private long putPath(int offset, Bytes end) {
+        pathBytes.put(offset, end.unsafeArray()).put(offset + end.size(), (byte) 0);
+        return path.address();
     }
 }

@@ -101,13 +101,14 @@ final class UnplacedContents {
         isEmpty = status.placedIndex() >= status.handledIndex();
         long beganNanos = parts.clock().getAsLong();
         boolean isHurried = keepers.leaving().isPresent() || (isUrgent && !last.isPartial);
-        // A content that cannot be fetched stops the placed index, so there is nothing to find while it advances.
-        boolean isAdvancing = status.placedIndex() > placedIndex;
+        // A content that cannot be fetched stops the placed index, so there is nothing to find while it moves.
+        // It also drops to 0 for a moment while a local change is held back.
+        boolean isMoving = status.placedIndex() != placedIndex;
         placedIndex = status.placedIndex();
         Census found;
         if (isEmpty || status.placedIndex() >= dueIndex) {
             found = new Census();
-        } else if ((isUrgent || !isAdvancing || last.few + last.nowhere > 0)
+        } else if ((isUrgent || !isMoving || last.few + last.nowhere > 0)
                 && beganNanos - searchedNanos >= (isHurried ? 1 : PAUSE_FACTOR) * searchTookNanos) {
             found = search(dueIndex);
             searchedNanos = parts.clock().getAsLong();

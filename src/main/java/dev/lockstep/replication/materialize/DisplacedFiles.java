@@ -50,7 +50,7 @@ public final class DisplacedFiles {
     public void giveBack(Location file, RelativePath path) throws IOException {
         // A file cannot be renamed across file systems. If the file is on another disk inside the folder, use
         // the top directory of that disk as the fallback location.
-        RelativePath top = file.directory().equals(beside)
+        RelativePath top = file.isDirectlyIn(beside)
                 ? RelativePath.ROOT
                 : file.path().parent().parent();
         RelativePath to = path;
@@ -75,7 +75,7 @@ public final class DisplacedFiles {
         Content.File old = contents.undone().toKeep(content);
         if (old == null) {
             file.root().unlink(file.path());
-        } else if (old.equals(content) && stamp.links() == 1 && file.directory().equals(beside)) {
+        } else if (old.equals(content) && stamp.links() == 1 && file.isDirectlyIn(beside)) {
             contents.files().keepDisplaced(old.digest(), file.path(), stamp);
         } else if (old.sizeBytes() > Staging.PROMPT_BYTES_MAX) {
             workers.execute(() -> copy(old, file, failed));
@@ -87,7 +87,7 @@ public final class DisplacedFiles {
     /// Moves an old revision to the history like [#keep], but never copies it in the background. Used for files
     /// that the previous run of the node left behind.
     void keepNow(Content.File old, Location file, Stamp stamp, Runnable failed) throws IOException {
-        if (file.directory().equals(beside) && old.equals(contents.undone().toKeep(old))) {
+        if (file.isDirectlyIn(beside) && old.equals(contents.undone().toKeep(old))) {
             contents.files().keepDisplaced(old.digest(), file.path(), stamp);
         } else {
             copy(old, file, failed);
@@ -100,7 +100,7 @@ public final class DisplacedFiles {
     boolean link(Content.File old, Location file, Stamp stamp) throws IOException {
         return stamp.links() == 1
                 && old.equals(contents.undone().toKeep(old))
-                && file.directory().equals(beside)
+                && file.isDirectlyIn(beside)
                 && contents.files().linkUnverified(old.digest(), file.path(), stamp);
     }
 

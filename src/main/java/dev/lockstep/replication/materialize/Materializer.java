@@ -123,6 +123,12 @@ public final class Materializer {
         }
     }
 
+    /// Moves the files that [#run] has replaced to the history.
+    public void keepReplaced() {
+        removals.keepReplaced();
+    }
+
+    /// Runs one step. Call [#keepReplaced] before the turn of the control loop ends.
     public StepResult run(Step.OnItem step) {
         StepResult result = locations.act(
                 step.item().diskName(),
@@ -215,17 +221,19 @@ public final class Materializer {
         if (staged == null) {
             return created.missing(by, at);
         }
-        if (isOpen) {
-            // The revision has been fetched and verified, so that it can be placed as soon as the file is closed.
-            staging.giveBack(by.content(), staged);
-            undoneExchanges.put(item.inode(), new Reverted(reverted.times(), by.content()));
-            return new StepResult.Busy(at.path());
+        try (staged) {
+            if (isOpen) {
+                // The revision has been fetched and verified, so that it can be placed as soon as the file is closed.
+                staging.giveBack(by.content(), staged);
+                undoneExchanges.put(item.inode(), new Reverted(reverted.times(), by.content()));
+                return new StepResult.Busy(at.path());
+            }
+            if (!isUnchanged(at.root().stat(at.path()), item)) {
+                staging.giveBack(by.content(), staged);
+                return changed(at);
+            }
+            return exchange(item, before, by, staged, at);
         }
-        if (!isUnchanged(at.root().stat(at.path()), item)) {
-            staging.giveBack(by.content(), staged);
-            return changed(at);
-        }
-        return exchange(item, before, by, staged, at);
     }
 
     private StepResult exchange(Item item, IndexRecord before, Entry by, Staging.Staged staged, Location at)
@@ -233,14 +241,17 @@ public final class Materializer {
         Location out = staged.at();
         IndexRecord record = kinds.arriving(by, NewEntries.record(by, item.diskName(), staged.stamp()), out, at.path());
         index.put(record);
+        boolean isAnnounced;
         try {
-            Renames.exchange(at, out, () -> staging.another(out), takenOut::giveBack);
+            isAnnounced =
+                    Renames.exchange(at, out, () -> staging.another(out), takenOut::giveBack) && staged.open() != null;
         } catch (FolderException refused) {
             index.removeLater(record.inode());
             index.put(before);
             staging.giveBack(by.content(), staged);
             throw refused;
         }
+        staged.close();
         FailPoint.PLACING_EXCHANGED.pass();
         Stamp displaced = out.root().stat(out.path());
         ReadLease.State found = ReadLease.State.CHANGED;
@@ -257,18 +268,21 @@ public final class Materializer {
             return found == ReadLease.State.OPEN ? busy(before, by, at) : changed(at);
         }
         undoneExchanges.remove(item.inode());
-        index.remove(before.inode());
+        index.removeLater(before.inode());
         observation.settle(before.inode());
         created.placed(record, at.root().stat(at.path()));
         FailPoint.PLACING_RECORDED.pass();
-        NewEntries.announce(at, staged.stamp());
+        if (!isAnnounced) {
+            NewEntries.announce(at, staged.stamp());
+        }
         // Also cause an inotify event on the old file, for programs that watch its inode instead of its
         // directory.
         NewEntries.announce(out, displaced);
         if (item.content().equals(by.content())) {
+            index.write();
             out.root().unlink(out.path());
         } else {
-            removals.keep(before, at.path(), out, displaced, found == ReadLease.State.AS_EXPECTED);
+            removals.keepLater(before, at.path(), out, displaced, found == ReadLease.State.AS_EXPECTED);
         }
         return new StepResult.Done();
     }

@@ -19,6 +19,8 @@ import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Removes deleted entries from the folder, and moves their files to the history. A file is removed under a
 /// [ReadLease], and only if the file has not changed since it was scanned. Only the control loop uses this class.
@@ -33,7 +35,11 @@ final class Removals {
     private final Staging staging;
     private final DoubtfulFiles doubtful;
     private final Materializer.IgnoredContents ignored;
+    private final List<Replaced> replaced = new ArrayList<>();
     private long removed;
+
+    /// A replaced file that waits in the staging directory until the folder index has forgotten it.
+    private record Replaced(IndexRecord record, RelativePath path, Location out, Stamp stamp, boolean isCertain) {}
 
     Removals(ObservedFolder folder, Staging staging, DoubtfulFiles doubtful, Materializer.IgnoredContents ignored) {
         this.index = folder.index();
@@ -101,8 +107,38 @@ final class Removals {
         observation.settle(record.inode());
     }
 
+    /// Like [#keep], but waits for [#keepReplaced], so that one write to the folder index serves many files.
+    /// After a crash, an index record is removed if its file is still in the staging directory.
+    void keepLater(IndexRecord record, RelativePath path, Location out, Stamp stamp, boolean isCertain) {
+        replaced.add(new Replaced(record, path, out, stamp, isCertain));
+        if (replaced.size() >= UNWRITTEN_MAX) {
+            keepReplaced();
+        }
+    }
+
+    void keepReplaced() {
+        if (replaced.isEmpty()) {
+            return;
+        }
+        index.write();
+        for (Replaced one : replaced) {
+            try {
+                keep(one.record(), one.path(), one.out(), one.stamp(), one.isCertain());
+            } catch (IOException refused) {
+                if (one.record().content() instanceof Content.File file) {
+                    doubtful.retry(
+                            new DoubtfulFiles.Displaced(
+                                    one.out(), file, one.record().id(), one.path()),
+                            one.stamp());
+                }
+            }
+        }
+        replaced.clear();
+    }
+
     /// Moves a file to the history after it was renamed from `path` in the folder to `out`.
-    void keep(IndexRecord record, RelativePath path, Location out, Stamp stamp, boolean isCertain) throws IOException {
+    private void keep(IndexRecord record, RelativePath path, Location out, Stamp stamp, boolean isCertain)
+            throws IOException {
         if (!(record.content() instanceof Content.File file)) {
             out.root().unlink(out.path());
             return;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -196,10 +197,24 @@ public final class OrderedDirectories<D> {
             return true;
         }
         Map<Name, Optional<Child<D>>> children = new HashMap<>();
-        return LAYOUTS.stream()
-                .anyMatch(layout -> layout.markers().stream()
-                        .allMatch(marker -> children.computeIfAbsent(marker.name(), name -> tree.child(id, name))
-                                .filter(child -> child.isDirectory() == marker.isDirectory())
-                                .isPresent()));
+        Function<Name, Optional<Child<D>>> lookUp = name -> tree.child(id, name);
+        for (Layout layout : LAYOUTS) {
+            if (hasAll(layout, children, lookUp)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// @param children the names that were looked up so far
+    private boolean hasAll(
+            Layout layout, Map<Name, Optional<Child<D>>> children, Function<Name, Optional<Child<D>>> lookUp) {
+        for (Marker marker : layout.markers()) {
+            Optional<Child<D>> child = children.computeIfAbsent(marker.name(), lookUp);
+            if (child.isEmpty() || child.get().isDirectory() != marker.isDirectory()) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -5,7 +5,6 @@ import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.index.DiskName;
-import dev.lockstep.disk.index.FileKind;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import java.util.HashMap;
@@ -58,7 +57,7 @@ public final class PlainChanges {
     /// Returns the proposal for a local change, or empty if the change is not plain. A deletion is never plain,
     /// because only a plan can tell it from a rename.
     public Optional<Step.ProposedChange> proposalFor(Catalog.View catalog, Item item) {
-        if (!item.isRead() || item.isOpen() || !item.kind().equals(FileKind.PLAIN)) {
+        if (!item.isRead() || item.isOpen() || !item.kind().isContentInFile()) {
             return Optional.empty();
         }
         Trees trees = trees(catalog);

@@ -27,7 +27,7 @@ final class Planning implements TurnTaker {
     private static final long WALK_NANOS_MAX = 500_000_000;
 
     /// The longest time for which bulk work flows in runs without a plan.
-    private static final long RUNS_NANOS_MAX = 200_000_000;
+    private static final long RUNS_NANOS_MAX = 1_000_000_000;
 
     private final FolderTrees trees;
     private final Observation observation;

@@ -24,7 +24,9 @@ final class AwaitedHints {
     }
 
     boolean contains(RelativePath path, long sequence) {
-        return last.entrySet().stream()
-                .anyMatch(one -> sequence <= one.getValue() && one.getKey().contains(path));
+        return !last.isEmpty()
+                && last.entrySet().stream()
+                        .anyMatch(one ->
+                                sequence <= one.getValue() && one.getKey().contains(path));
     }
 }

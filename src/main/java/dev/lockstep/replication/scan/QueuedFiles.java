@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
 /// The part of the [ScanQueue] that is on the heap, sorted by [Completion] and indexed by directory. Only the control
 /// loop uses this class.
 final class QueuedFiles {
-    /// The estimated heap bytes of a file without its path, and of a [Branch].
+    /// The estimated heap bytes of a file without its name, and of a [Branch]. A file shares the rest of its path
+    /// with the other files of its directory.
     static final int FILE_BYTES = 256;
 
-    private static final int BRANCH_BYTES = 320;
+    private static final int BRANCH_BYTES = 448;
     /// A directory with at most this many queued files does not count as part of a bulk copy.
     static final int FEW = 32;
 
@@ -58,7 +59,7 @@ final class QueuedFiles {
 
     /// Adds a file whose path is not queued yet.
     void add(Queued file) {
-        fileBytes += FILE_BYTES + file.path().heapBytes();
+        fileBytes += FILE_BYTES + file.path().ownHeapBytes();
         byPath.put(file.path(), file);
         inOrder.add(file);
         if (file.isRepeated()) {
@@ -92,7 +93,7 @@ final class QueuedFiles {
             return null;
         }
         inOrder.remove(file);
-        fileBytes -= FILE_BYTES + path.heapBytes();
+        fileBytes -= FILE_BYTES + path.ownHeapBytes();
         repeated.remove(path);
         scanned -= file.cause() == Cause.SCAN ? 1 : 0;
         Branch directory = Objects.requireNonNull(branches.get(path.parent()));

@@ -16,20 +16,29 @@ final class BurstDetector {
     /// milliseconds for each deletion, and each batch becomes a separate commit.
     static final long DELETING_PAUSE_NANOS = 40_000_000;
 
+    /// The pause while the node itself is writing many files to the folder. Their events need no prompt answer.
+    static final long PLACING_PAUSE_NANOS = 20_000_000;
+
     private int events;
+    private int placings;
     private int deletions;
     private long resumedNanos;
 
     /// Returns how long to pause before the next read, or 0 if there is no burst.
     ///
     /// @param read the number of events that the last read returned
+    /// @param own how many of them are about the staging directory
     /// @param hints the hints that were created from those events
-    long pauseNanos(int read, List<Hint> hints, long nowNanos) {
+    long pauseNanos(int read, int own, List<Hint> hints, long nowNanos) {
         long gapNanos = nowNanos - resumedNanos;
         events = read + (gapNanos < PAUSE_NANOS / 2 ? Math.min(events, EVENTS) : 0);
         deletions = hints.stream().allMatch(BurstDetector::isDeletion)
                 ? hints.size() + (gapNanos < DELETING_PAUSE_NANOS / 2 ? Math.min(deletions, EVENTS) : 0)
                 : 0;
+        placings = own == 0 ? 0 : own + (gapNanos < PAUSE_NANOS ? Math.min(placings, EVENTS) : 0);
+        if (placings >= EVENTS) {
+            return PLACING_PAUSE_NANOS;
+        }
         if (deletions >= EVENTS && !hints.isEmpty()) {
             return DELETING_PAUSE_NANOS;
         }

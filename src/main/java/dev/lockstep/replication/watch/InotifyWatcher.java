@@ -237,7 +237,7 @@ public final class InotifyWatcher implements FolderWatch {
                 hasEvents = !unpairedRenames.isEmpty() || at.tree().isAnyAdrift();
                 retryIfDegraded();
                 noteIfEmpty();
-                pauseDuringBurst(events.size(), hints);
+                pauseDuringBurst(events, hints);
             } catch (FolderException | RuntimeException failure) {
                 if (!isClosed()) {
                     log.atError().setCause(failure).log("watching the folder failed; restarting the watch");
@@ -258,9 +258,11 @@ public final class InotifyWatcher implements FolderWatch {
         }
     }
 
-    private void pauseDuringBurst(int events, List<Hint> hints) {
-        long pauseNanos = bursts.pauseNanos(events, hints, System.nanoTime());
-        if (pauseNanos > 0 && events < Inotify.EVENTS_IN_FULL_READ && drains.isEmpty()) {
+    private void pauseDuringBurst(List<Event> events, List<Hint> hints) {
+        int staged = at.stagedWatch();
+        int own = (int) events.stream().filter(event -> event.watch() == staged).count();
+        long pauseNanos = bursts.pauseNanos(events.size(), own, hints, System.nanoTime());
+        if (pauseNanos > 0 && events.size() < Inotify.EVENTS_IN_FULL_READ && drains.isEmpty()) {
             LockSupport.parkNanos(pauseNanos);
         }
         bursts.resumed(System.nanoTime());

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -13,7 +15,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,6 +93,46 @@ final class PlacingRunsTest {
         solo.awaitSettled();
 
         assertThat(solo.files()).containsEntry("edited", "new");
+    }
+
+    @Test
+    void replacedVersionsOfARunAreInTheHistoryAfterTheTurn() throws IOException {
+        solo.peerCommits(
+                Stream.of("edited", "private").map(path -> put(path, "new")).toList(), "new");
+
+        solo.until(() -> "new".equals(solo.files().get("private")));
+
+        assertThat(solo.names("history"))
+                .containsExactly(SoloFolder.file("old").digest().toString());
+        assertThat(solo.names("staged")).isEmpty();
+    }
+
+    @Test
+    void requestedCheckpointWaitsForRunsInsteadOfStagingTheirFiles() throws IOException {
+        List<String> names = IntStream.range(0, 1000).mapToObj(i -> "old/" + i).toList();
+        for (List<String> part :
+                names.stream().gather(Gatherers.windowFixed(100)).toList()) {
+            solo.peerCommits(part.stream().map(path -> put(path, path)).toList(), part.toArray(String[]::new));
+        }
+
+        CompletableFuture<Void> done = solo.replica().syncPoint(solo.logIndex());
+        solo.until(() -> {
+            assertThat(solo.names("staged")).isEmpty();
+            return done.isDone();
+        });
+
+        assertThat(done).isCompleted();
+        assertThat(solo.files()).containsKeys(names.toArray(String[]::new));
+    }
+
+    private Change put(String path, String text) {
+        Optional<Entry> old = solo.catalog.read(view -> view.find(RelativePath.of(path)));
+        return new Change.Put(
+                solo.entryPath(path),
+                old.map(Entry::id),
+                old.map(Entry::revision).orElse(Revision.NONE),
+                SoloFolder.file(text),
+                new Attributes(0644, 0));
     }
 
     private long plans() {

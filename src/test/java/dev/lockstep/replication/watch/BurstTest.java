@@ -41,11 +41,19 @@ final class BurstTest {
                 .isZero();
     }
 
+    @Test
+    void ownWritesAreBatchedUntilTheyEnd() {
+        assertThat(bursts.pauseNanos(3, 3, List.of(), nowNanos)).isZero();
+        assertThat(bursts.pauseNanos(BurstDetector.EVENTS, BurstDetector.EVENTS, List.of(), nowNanos))
+                .isEqualTo(BurstDetector.PLACING_PAUSE_NANOS);
+        assertThat(pauseAfter(1, Cause.CLOSED, 3 * MILLISECOND)).isZero();
+    }
+
     private long pauseAfter(int reads, Cause cause, long gapNanos) {
         long pauseNanos = 0;
         for (int i = 0; i < reads; i++) {
             nowNanos += gapNanos;
-            pauseNanos = bursts.pauseNanos(1, List.of(new Hint.Dirty(RelativePath.of("f"), cause)), nowNanos);
+            pauseNanos = bursts.pauseNanos(1, 0, List.of(new Hint.Dirty(RelativePath.of("f"), cause)), nowNanos);
             nowNanos += pauseNanos;
             bursts.resumed(nowNanos);
         }

@@ -76,6 +76,10 @@ public final class PeerPort implements PeerCalls {
     private final Address address;
     private final Gate gate;
     private final AddressBook book;
+
+    /// Caches the parsed form of each Ratis peer, by its id and address. Every message is checked against them.
+    private final Map<String, Member> parsed = new ConcurrentHashMap<>();
+
     private final @Nullable GrpcTlsConfig tls;
     private final PeerStreams streams;
     private final ExecutorService answering = Executors.newThreadPerTaskExecutor(
@@ -149,7 +153,7 @@ public final class PeerPort implements PeerCalls {
 
     /// Returns the member for a Ratis peer, with its latest known address.
     public Member whereNow(RaftPeer peer) {
-        Member member = RaftMembers.member(peer);
+        Member member = parsed.computeIfAbsent(peer.getId() + " " + peer.getAddress(), _ -> RaftMembers.member(peer));
         return book.address(member.store())
                 .map(now -> new Member(member.node(), member.store(), now))
                 .orElse(member);

@@ -40,9 +40,19 @@ public final class Placer {
         materializer.announce(steps);
     }
 
-    /// Like [#place], but a new file may only be staged. It is renamed into the folder with the other files of its
-    /// batch,
-    /// before the next step of another kind or by [#reveal].
+    /// Like [#placeInBatch], but a replaced file may stay in the staging directory until [#reveal]. A step that
+    /// needs its content before then fails, and is left to a plan.
+    Placed placeInRun(Step step) {
+        if (!(step instanceof Step.Replace replace)) {
+            return placeInBatch(step);
+        }
+        batch.reveal(outcomes::ended);
+        StepResult result = materializer.run(replace);
+        return new Placed(result, outcomes.ended(step, result));
+    }
+
+    /// Like [#place], but a new file may only be staged. It is renamed into the folder with the other files of
+    /// its batch, before the next step of another kind or by [#reveal].
     Placed placeInBatch(Step step) {
         if (!(step instanceof Step.Create create) || create.entry().content().isDirectory()) {
             return place(step);
@@ -58,11 +68,13 @@ public final class Placer {
     Placed place(Step step) {
         reveal();
         StepResult result = step instanceof Step.Create create ? create(create) : materializer.run((Step.OnItem) step);
+        materializer.keepReplaced();
         return new Placed(result, outcomes.ended(step, result));
     }
 
     void reveal() {
-        batch.reveal((step, result) -> outcomes.ended(step, result));
+        batch.reveal(outcomes::ended);
+        materializer.keepReplaced();
     }
 
     private StepResult create(Step.Create step) {

@@ -22,9 +22,8 @@ import java.util.function.Supplier;
 /// changes in one directory, and a single save is a run of one. Only the control loop uses this class.
 ///
 /// Plans take over in three cases. They get the next slice if the head is not plain or has to wait for an earlier
-/// change.
-/// They get a change whose step has failed. And they see every earlier change that is not queued before the queue moves
-/// past it.
+/// change. They get a change whose step has failed. And they see every earlier change that is not queued before the
+/// queue moves past it.
 public final class PlacingRuns implements TurnTaker {
     /// On a slow disk, a slice ends early after this time.
     private static final long SLICE_NANOS_MAX = 100_000_000;
@@ -142,7 +141,7 @@ public final class PlacingRuns implements TurnTaker {
         placer.announce(run.stream().map(PlainChange::step).toList());
         for (PlainChange one : run) {
             boolean _ = queue.release(one.change().id());
-            Placer.Placed placed = placer.placeInBatch(one.step());
+            Placer.Placed placed = placer.placeInRun(one.step());
             if (placed.isEnabling()) {
                 backlog.settle(one.change().id(), one.change().entry(), one.step());
             }

@@ -28,7 +28,6 @@ import dev.lockstep.replication.scan.observed.Observation;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Processes the result of each attempt to run a reconciliation step. After a success, this class updates the
@@ -190,15 +189,18 @@ public final class StepOutcomes {
     /// Returns whether the step has written, moved or removed one of the folder's rule files, such as
     /// `.lockstepignore`.
     private static boolean touchesRules(Step step) {
-        Stream<DiskName> names = switch (step) {
-            case Step.Create one -> Stream.of(one.to());
-            case Step.Move one -> Stream.of(one.item().diskName(), one.to());
+        return switch (step) {
+            case Step.Create one -> isRuleFile(one.to());
+            case Step.Move one -> isRuleFile(one.item().diskName()) || isRuleFile(one.to());
             case Step.Exchange one ->
-                Stream.of(one.item().diskName(), one.other().diskName());
-            case Step.OnItem one -> Stream.of(one.item().diskName());
-            case Step.Rebase _, Step.Forget _, Step.Propose _ -> Stream.empty();
+                isRuleFile(one.item().diskName()) || isRuleFile(one.other().diskName());
+            case Step.OnItem one -> isRuleFile(one.item().diskName());
+            case Step.Rebase _, Step.Forget _, Step.Propose _ -> false;
         };
-        return names.anyMatch(one -> one.directory().equals(Inode.ROOT) && FolderRules.FILES.contains(one.name()));
+    }
+
+    private static boolean isRuleFile(DiskName name) {
+        return name.directory().equals(Inode.ROOT) && FolderRules.FILES.contains(name.name());
     }
 
     private Supplier<@Nullable RelativePath> pathOf(EntryId id) {

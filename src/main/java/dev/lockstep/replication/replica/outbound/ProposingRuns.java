@@ -84,9 +84,10 @@ public final class ProposingRuns {
             return false;
         }
         PlainChanges plain = new PlainChanges(folder.get());
-        trees.catalog()
-                .walk(view -> plain.replacements(view, outgoing.toCompare()))
-                .forEach(rebase);
+        for (Step.Rebase step : trees.catalog().walk(view -> plain.replacements(view, outgoing.toCompare()))) {
+            rebase.accept(step);
+            outgoing.finished(step.instead());
+        }
         trees.index().write();
         List<ClosedFile> saved = order.waiting(outgoing.parked());
         saved.sort(Comparator.comparing(ClosedFile::closing));

@@ -185,7 +185,7 @@ public final class Leftovers {
         }
         Content content = content(file, stamp);
         String print = StagedName.print(content);
-        boolean isBeside = file.directory().equals(beside);
+        boolean isBeside = file.isDirectlyIn(beside);
         if (print.equals(name.placed())) {
             if (isBeside && content instanceof Content.File large) {
                 contents.staged().restage(large.digest(), file.path());

@@ -19,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -78,7 +79,7 @@ public final class SyncPoints implements TurnTaker {
         }
     }
 
-    private record Request(long logIndex, CompletableFuture<Void> done) {}
+    private record Request(long logIndex, long sinceNanos, CompletableFuture<Void> done) {}
 
     /// A checkpoint that is in progress.
     ///
@@ -139,27 +140,38 @@ public final class SyncPoints implements TurnTaker {
 
     public CompletableFuture<Void> request(long logIndex) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        background.loop().execute(() -> requests.add(new Request(logIndex, done)));
+        background.loop().execute(() -> requests.add(new Request(logIndex, clock.getAsLong(), done)));
         return done;
     }
 
-    /// Begins a checkpoint if one was requested or is due. If possible, a periodic checkpoint covers only the
+    /// Begins a checkpoint if one was requested or is due. If possible, a checkpoint covers only the
     /// commits that are already in the folder. That avoids staging files that are about to be written to the
     /// folder anyway.
     @Override
     public void step(long nowNanos) {
         long handledIndex = backlog.handledIndex();
-        boolean isAsked = requests.stream().anyMatch(request -> request.logIndex() <= handledIndex);
+        OptionalLong asked = requests.stream()
+                .filter(request -> isDue(request, nowNanos))
+                .mapToLong(Request::logIndex)
+                .max();
+        boolean isAsked = asked.isPresent();
         if (!mayBegin() || !(isAsked || restNanos(nowNanos) == 0)) {
             return;
         }
         boolean areNotesNew = notes.waiting.write();
         if (areNotesNew || isAsked || isDirty()) {
-            long placed = isAsked ? 0 : backlog.placedIndex();
-            begin(placed > syncedIndex ? placed : handledIndex, placed > syncedIndex);
+            long placed = backlog.placedIndex();
+            boolean isEnough = placed > syncedIndex && placed >= asked.orElse(0);
+            begin(isEnough ? placed : handledIndex, isEnough);
         } else {
             lastNanos = clock.getAsLong();
         }
+    }
+
+    /// A request waits for a while if runs are still placing its commits.
+    private boolean isDue(Request request, long nowNanos) {
+        return request.logIndex() <= backlog.handledIndex()
+                && (!backlog.queue().hasAnyUpTo(request.logIndex()) || nowNanos - request.sinceNanos() >= EVERY_NANOS);
     }
 
     @Override
