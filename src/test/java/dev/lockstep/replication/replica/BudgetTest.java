@@ -234,7 +234,7 @@ final class BudgetTest {
         Work work = count(() -> commits.forEach(solo::peerCommits));
 
         assertThat(solo.files()).isEmpty();
-        work.assertWithin(new Work(12.5, 11.5, 0.0, 0.0, 7.5, 29));
+        work.assertWithin(new Work(12.5, 6.5, 0.0, 0.0, 7.5, 29));
     }
 
     @RepeatedTest(2)
@@ -278,7 +278,7 @@ final class BudgetTest {
         Work work = count(() -> commits.forEach(Runnable::run));
 
         assertThat(solo.files().values()).hasSize(FILES).allMatch(text -> text.length() == SMALL_BYTES);
-        work.assertWithin(new Work(31.5, 5.5, 3.0, 0.0, 9.5, 60));
+        work.assertWithin(new Work(26.5, 5.5, 3.0, 0.0, 9.5, 60));
     }
 
     @RepeatedTest(2)
