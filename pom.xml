@@ -19,16 +19,16 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <jetty.version>12.1.14</jetty.version>
-    <logback.version>1.6.6</logback.version>
+    <jetty.version>12.1.16</jetty.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>10.10.1</rocksdb.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <ratis.version>3.3.1</ratis.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <junit.version>6.1.3</junit.version>
     <jmh.version>1.37</jmh.version>
     <!-- Keep these options the same as in src/main/launch/node.options. -->
@@ -123,7 +123,7 @@
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
-      <version>1.5.7-28</version>
+      <version>1.6.0-3</version>
       <classifier>cloud</classifier>
     </dependency>
     <dependency>
@@ -138,7 +138,7 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>3.2.4</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.tomlj</groupId>
@@ -154,7 +154,7 @@
     <dependency>
       <groupId>org.eclipse.jgit</groupId>
       <artifactId>org.eclipse.jgit</artifactId>
-      <version>7.8.1.202611041320-r</version>
+      <version>8.0.0.202612020050-r</version>
       <exclusions>
         <exclusion>
           <groupId>com.googlecode.javaewah</groupId>
@@ -187,7 +187,7 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>diff</artifactId>
-      <version>5.1.0</version>
+      <version>8.0.4</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -223,13 +223,13 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
-      <version>4.3.0</version>
+      <version>4.4.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
-      <version>1.5.0</version>
+      <version>1.5.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -264,6 +264,26 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.7.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+          </execution>
+        </executions>
+        <configuration>
+          <rules>
+            <requireMavenVersion>
+              <version>[3.10,)</version>
+              <message>Maven 3.10 is needed, and this is ${maven.version}; install it as CONTRIBUTING.md describes</message>
+            </requireMavenVersion>
+          </rules>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
         <executions>
@@ -282,9 +302,9 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.3</version>
+        <version>5.1.14</version>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
           <!-- The .proto files import nothing from a library, so the plugin does not have to search the jars. -->
           <ignoreProjectDependencies>true</ignoreProjectDependencies>
         </configuration>
@@ -399,7 +419,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -521,18 +541,10 @@
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId>
                   <artifactId>diff</artifactId>
-                  <includes>META-INF/resources/webjars/*/*/lib/index.es6.js,META-INF/resources/webjars/*/*/LICENSE</includes>
-                  <outputDirectory>${project.build.outputDirectory}/dashboard</outputDirectory>
+                  <includes>META-INF/resources/webjars/*/*/libesm/diff/array.js,META-INF/resources/webjars/*/*/libesm/diff/base.js,META-INF/resources/webjars/*/*/LICENSE</includes>
+                  <outputDirectory>${project.build.outputDirectory}/dashboard/diff</outputDirectory>
                   <fileMappers>
                     <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
-                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                      <pattern>^LICENSE$</pattern>
-                      <replacement>diff.LICENSE</replacement>
-                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                      <pattern>^index.es6.js$</pattern>
-                      <replacement>diff.js</replacement>
-                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
                   </fileMappers>
                 </artifactItem>
               </artifactItems>
@@ -556,7 +568,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.3</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>identify</id>
@@ -602,7 +614,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <forkCount>${unit.forks}</forkCount>
           <runOrder>alphabetical</runOrder>
@@ -616,7 +628,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- The packages are built and tested before a release, see CONTRIBUTING.md. -->
           <excludes>

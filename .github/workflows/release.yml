@@ -31,7 +31,8 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      # The runner has Maven, Docker and Helm.
+      - run: .ci/install-maven "$RUNNER_TEMP" >>"$GITHUB_PATH"
+      # The runner has Docker and Helm.
       - run: sudo apt-get update -qq && sudo apt-get install -qq apt-utils createrepo-c gnupg rpm
       - name: Fetch the newest published repositories, so that their versions remain installable
         if: env.SIGNED == 'true'

@@ -20,12 +20,16 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
+      - run: .ci/install-maven "$RUNNER_TEMP" >>"$GITHUB_PATH"
       - run: sudo apt-get update -qq && sudo apt-get install -qq mypy pyflakes3 rpm shellcheck
       - run: npm install --prefix scripts/lint --no-package-lock
       # The tests that need root are skipped here, which must not fail the run.
       - run: CI=false ./test
 
-  # It needs root on Debian. The variable RUNNER is the label of such machines, with Maven, a JDK 25 and Helm.
+  # It needs root on Debian. The variable RUNNER is the label of such machines, with a JDK 25, Maven 3.10, Node.js 26 and Helm.
   # Code of pull requests does not run there.
   all:
     if: github.event_name == 'push' && vars.RUNNER != ''

@@ -5,7 +5,7 @@ cd -- "$(dirname -- "$(readlink -f -- "$0")")/../.."
 # shellcheck source=scripts/build/jdk.sh
 . scripts/build/jdk.sh
 if ! command -v mvn >/dev/null; then
-  echo "lockstep: Maven is needed to build; install it: apt-get install maven" >&2
+  echo "lockstep: Maven 3.10 is needed to build; install it as CONTRIBUTING.md describes" >&2
   exit 1
 fi
 

@@ -50,7 +50,7 @@ version=$(scripts/build/version.sh)
 [ "$(uname -m)" = x86_64 ] || fail "a release must be built on an amd64 machine, because its JDK becomes the runtime of the packages"
 [ -z "$key" ] || scripts/build/repositories.sh check "$key" "$repositories"
 need git "apt install git"
-need mvn "apt install maven"
+need mvn "install Maven 3.10 as CONTRIBUTING.md describes"
 need rpmbuild "apt install rpm"
 need helm "install Helm, or run .ci/install"
 need docker "apt install docker.io docker-cli docker-buildx"

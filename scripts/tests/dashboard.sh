@@ -18,7 +18,7 @@ if [ -z "$CHROMIUM" ]; then
   echo "dashboard.sh: no Chromium found; install it, or name it by CHROMIUM=" >&2
   exit 1
 fi
-if [ -z "${BASE:-}" ] && [ ! -f "$root/target/classes/dashboard/diff.js" ]; then
+if [ -z "${BASE:-}" ] && [ ! -f "$root/target/classes/dashboard/diff/array.js" ]; then
   echo "dashboard.sh: its libraries are missing; fetch them: mvn process-resources" >&2
   exit 1
 fi

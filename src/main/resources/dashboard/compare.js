@@ -103,7 +103,7 @@ let last = {};
 /** Caches the comparison, because the screen is redrawn often and the texts rarely change. */
 function texts(left, right) {
     if (!diffArrays) {
-        import('./diff.js').then(library => {
+        import('./diff/array.js').then(library => {
             diffArrays = library.diffArrays;
             draw();
         });

@@ -17,7 +17,7 @@ import org.apache.ratis.util.Timestamp;
 /// heartbeats by a round trip plus the router's queueing delay. The total can exceed the usual election timeout.
 /// A follower would then consider its leader dead, and a leader with a distant majority would step down.
 ///
-/// Ratis 3.3.0 reads its timeouts only once, so this class postpones the moments from which they count. It is
+/// Ratis 3.3 reads its timeouts only once, so this class postpones the moments from which they count. It is
 /// thread-safe, and takes no Ratis lock.
 final class AdaptiveElectionTimeout {
     private static final Duration QUEUE = Duration.ofSeconds(2);

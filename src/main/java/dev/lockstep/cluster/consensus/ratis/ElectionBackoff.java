@@ -14,7 +14,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 /// begins only after a majority has agreed to an election (pre-vote), so a partitioned node does not increase its
 /// timeout.
 ///
-/// Ratis 3.3.0 picks up changed timeout settings only for the first election after a start. This class therefore
+/// Ratis 3.3 picks up changed timeout settings only for the first election after a start. This class therefore
 /// makes Ratis treat each further election as the first. Only the timer thread uses this class.
 final class ElectionBackoff {
     /// The number of Raft terms that may end without a leader before the election timeout is increased. Split

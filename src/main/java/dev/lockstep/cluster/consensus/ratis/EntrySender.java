@@ -169,7 +169,7 @@ final class EntrySender extends GrpcLogAppender {
     }
 
     /// Resends the last entry if its acknowledgement was lost with a broken connection. The answer to a heartbeat
-    /// acknowledges no entries, so Ratis 3.3.0 would wait for a later entry. Until then, the follower could not be
+    /// acknowledges no entries, so Ratis 3.3 would wait for a later entry. Until then, the follower could not be
     /// made the leader. A new leader would wait forever, as it accepts no entry until its first one is committed.
     private void repeatIfUnconfirmed() {
         long last = getFollower().getNextIndex() - 1;

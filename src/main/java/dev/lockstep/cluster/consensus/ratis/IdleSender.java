@@ -12,7 +12,7 @@ import org.apache.ratis.server.leader.LogAppenderBase;
 /// A log sender that does nothing, as a workaround for a bug in Ratis. If a learner is being promoted to a voter,
 /// a newly elected leader creates two senders for that learner. This class replaces the first sender.
 ///
-/// Ratis 3.3.0 creates one sender for the node as a voter, and another for the node as a learner. Ratis then
+/// Ratis 3.3 creates one sender for the node as a voter, and another for the node as a learner. Ratis then
 /// rejects the duplicate, and the elected node neither starts leading nor steps down. The cluster would never
 /// have a leader again.
 final class IdleSender extends LogAppenderBase {

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.AwaitForSignal;
 
 /// Wakes up a Ratis thread, and remembers a signal that arrives while the thread is not waiting. The
-/// corresponding class in Ratis 3.3.0 loses such a signal. A sender would then sleep until the next heartbeat.
+/// corresponding class in Ratis 3.3 loses such a signal. A sender would then sleep until the next heartbeat.
 final class KeptSignal extends AwaitForSignal {
     private final Semaphore signals = new Semaphore(0);
 

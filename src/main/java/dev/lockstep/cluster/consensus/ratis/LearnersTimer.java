@@ -11,7 +11,7 @@ import org.apache.ratis.server.RaftServer;
 /// Stops the election timer thread of a learner. On a follower this thread starts elections, but on a learner it
 /// only wakes up and sleeps again.
 ///
-/// When a learner becomes a voter, Ratis 3.3.0 holds the server's lock (the lock of the `Division`) and waits for
+/// When a learner becomes a voter, Ratis 3.3 holds the server's lock (the lock of the `Division`) and waits for
 /// the timer thread to exit. If the timer thread has just woken up and is waiting for the same lock, a deadlock
 /// occurs, and the node receives no more entries. The thread of a learner is therefore stopped before any entry
 /// is appended. Ratis starts a new thread when the node becomes a voter.

@@ -72,7 +72,7 @@ final class RatisSettings {
         // Log metadata would add an entry, and therefore an fsync, for every commit. It is not needed, because a
         // node learns the commit index again when it starts.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-        // If this option is enabled, a Ratis 3.3.0 follower can acknowledge entries without having appended them.
+        // If this option is enabled, a Ratis 3.3 follower can acknowledge entries without having appended them.
         // This happens when the leader resends entries together with newer ones while the first request is still
         // being written. The follower appends nothing from the second request, but the leader treats the entries
         // of that request as stored and never resends them.

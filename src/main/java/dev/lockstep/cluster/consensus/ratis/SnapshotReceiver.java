@@ -16,7 +16,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/// Passes the parts of a snapshot from the leader to Ratis, with the precautions that Ratis 3.3.0 needs. No
+/// Passes the parts of a snapshot from the leader to Ratis, with the precautions that Ratis 3.3 needs. No
 /// entries may be appended meanwhile, and only one thread may use it at a time.
 final class SnapshotReceiver {
     private static final Polling WRITES = Polling.every(Duration.ofMillis(2)).atMost(Duration.ofSeconds(10));

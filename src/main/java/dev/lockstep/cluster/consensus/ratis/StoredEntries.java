@@ -35,7 +35,7 @@ import org.apache.ratis.util.ProtoUtils;
 /// Ensures that a follower acknowledges log entries only once they are on its disk, because the leader counts an
 /// acknowledged entry towards the majority.
 ///
-/// Ratis 3.3.0 waits only for the entries that a request adds to the in-memory log. If the leader resends entries
+/// Ratis 3.3 waits only for the entries that a request adds to the in-memory log. If the leader resends entries
 /// on a new connection while the first request is still being written, Ratis acknowledges them immediately. In
 /// addition, some time passes between the check of the leader's term and the append. In that time, this node may
 /// have voted for a new leader that lacks these entries. This node may also have received entries from a new
@@ -261,7 +261,7 @@ final class StoredEntries extends ForwardingRaftServer {
     }
 
     /// Answers an append request whose entries are all in the log already, by passing it to Ratis as a heartbeat.
-    /// Ratis 3.3.0 would reject committed entries instead of acknowledging them. For other entries, it would forget
+    /// Ratis 3.3 would reject committed entries instead of acknowledging them. For other entries, it would forget
     /// every membership change that follows the first of them, although those changes remain in the log.
     private CompletableFuture<AppendEntriesReplyProto> confirmAgain(AppendEntriesRequestProto request, TermIndex last)
             throws IOException {

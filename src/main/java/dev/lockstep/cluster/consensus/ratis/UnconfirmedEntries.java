@@ -9,7 +9,7 @@ import java.util.Deque;
 /// Tracks the append requests that one follower has not acknowledged yet, and counts them against the congestion
 /// window of the link to that follower.
 ///
-/// Ratis 3.3.0 gives up on a request after a fixed timeout, and then resends its entries. This class extends that
+/// Ratis 3.3 gives up on a request after a fixed timeout, and then resends its entries. This class extends that
 /// timeout by the time that the entries may need on a slow link. Thread-safe.
 final class UnconfirmedEntries {
     private final NetworkLink link;

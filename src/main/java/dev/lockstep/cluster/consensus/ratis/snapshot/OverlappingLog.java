@@ -16,7 +16,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// Prepares a follower for a snapshot that ends inside the follower's log. This happens after a key rotation,
 /// because the node keeps its log, and the leader sends a snapshot to every new member.
 ///
-/// Ratis 3.3.0 assumes that a snapshot is ahead of the log. It moves the position of its log writer back to the
+/// Ratis 3.3 assumes that a snapshot is ahead of the log. It moves the position of its log writer back to the
 /// snapshot but keeps the later entries, so the next write stops the log. This class handles the two cases in
 /// section 7 of the Raft paper:
 ///

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.FileUtils;
 
-/// Deletes the parts of snapshots whose transfer did not complete. Ratis 3.3.0 writes each transfer to a separate
+/// Deletes the parts of snapshots whose transfer did not complete. Ratis 3.3 writes each transfer to a separate
 /// directory, and never deletes the directory of a failed transfer.
 public final class ReceivedParts {
     private ReceivedParts() {}

@@ -3,7 +3,7 @@ package dev.lockstep.cluster.consensus.ratis.snapshot;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Delays a snapshot from the leader until the previous snapshot is loaded. In Ratis 3.3.0, the *updater* thread
+/// Delays a snapshot from the leader until the previous snapshot is loaded. In Ratis 3.3, the *updater* thread
 /// applies log entries and loads snapshots. After loading a snapshot, the updater resets its "snapshot pending"
 /// state, even if another snapshot has arrived in the meantime. Ratis would never load the second snapshot, and
 /// the node would wait indefinitely for entries that its log no longer has.

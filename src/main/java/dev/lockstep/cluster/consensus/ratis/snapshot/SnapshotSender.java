@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// can be garbage-collected as soon as it has been sent. The transfer has no overall timeout. It fails only if
 /// the follower stops responding.
 ///
-/// This class replaces the snapshot sender of Ratis 3.3.0, but uses the same messages. The Ratis sender keeps
+/// This class replaces the snapshot sender of Ratis 3.3, but uses the same messages. The Ratis sender keeps
 /// each part on the heap until the part's deadline, even if the part was acknowledged, so a fast link fills the
 /// heap. The Ratis sender also fails if an answer arrives before the part has been recorded as sent.
 ///

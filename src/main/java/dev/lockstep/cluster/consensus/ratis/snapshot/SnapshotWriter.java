@@ -108,7 +108,7 @@ public final class SnapshotWriter {
         }
     }
 
-    /// Computes the MD5 checksum of a file by streaming it. The equivalent method in Ratis 3.3.0 memory-maps the
+    /// Computes the MD5 checksum of a file by streaming it. The equivalent method in Ratis 3.3 memory-maps the
     /// whole file. That increases the resident memory, and fails for files above 2 GiB.
     static MD5Hash md5(Path file) throws IOException {
         MessageDigest digest = MD5FileUtil.newMD5();

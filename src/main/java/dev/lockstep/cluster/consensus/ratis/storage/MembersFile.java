@@ -76,7 +76,7 @@ public final class MembersFile {
                 .toList();
     }
 
-    /// Completes a promotion to voter that was in progress when this node stopped. Otherwise, Ratis 3.3.0 would
+    /// Completes a promotion to voter that was in progress when this node stopped. Otherwise, Ratis 3.3 would
     /// not let the node vote until a leader contacts the node. If the node's vote is needed to elect a leader, no
     /// leader would ever be elected. The log must not be in use. The change is durable on return.
     public void endInterruptedPromotion(Member self) throws IOException {
