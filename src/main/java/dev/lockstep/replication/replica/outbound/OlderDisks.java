@@ -91,7 +91,7 @@ public final class OlderDisks implements TurnTaker {
                 proposals.drop(dropped);
             }
         }
-        return edits;
+        return List.copyOf(edits);
     }
 
     private void haltIfUndecided() {
