@@ -1,5 +1,6 @@
 package dev.lockstep.replication.scan;
 
+import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.order.Completion;
 import dev.lockstep.replication.scan.ScanQueue.Queued;
@@ -44,12 +45,17 @@ final class QueuedFiles {
 
     /// A directory that contains queued files, directly or in subdirectories.
     private static final class Branch {
+        private final RelativePath path;
+        private final @Nullable Branch parent;
         private final NavigableSet<Queued> own = new TreeSet<>();
         private final Set<Branch> children = new LinkedHashSet<>();
         /// The number of queued files in this directory and in all its subdirectories.
         private int files;
 
-        private @Nullable Branch parent;
+        Branch(RelativePath path, @Nullable Branch parent) {
+            this.path = path;
+            this.parent = parent;
+        }
     }
 
     @Nullable
@@ -58,7 +64,10 @@ final class QueuedFiles {
     }
 
     /// Adds a file whose path is not queued yet.
-    void add(Queued file) {
+    void add(Queued added) {
+        Branch directory = branch(added.path().parent());
+        // A path that was read from disk has its own copy of each ancestor.
+        Queued file = added.at(directory.path.child(added.path().name()));
         fileBytes += FILE_BYTES + file.path().ownHeapBytes();
         byPath.put(file.path(), file);
         inOrder.add(file);
@@ -66,7 +75,6 @@ final class QueuedFiles {
             repeated.put(file.path(), file);
         }
         scanned += file.cause() == Cause.SCAN ? 1 : 0;
-        Branch directory = branch(file.path().parent());
         directory.own.add(file);
         for (Branch at = directory; at != null; at = at.parent) {
             at.files++;
@@ -75,15 +83,17 @@ final class QueuedFiles {
 
     /// Returns the branch of a directory, and creates it and its ancestors if necessary.
     private Branch branch(RelativePath directory) {
-        Branch lowest = branches.computeIfAbsent(directory, _ -> new Branch());
-        Branch branch = lowest;
-        for (RelativePath at = directory; branch.parent == null && !at.isRoot(); at = at.parent()) {
-            Branch parent = branches.computeIfAbsent(at.parent(), _ -> new Branch());
-            parent.children.add(branch);
-            branch.parent = parent;
-            branch = parent;
+        Branch known = branches.get(directory);
+        if (known != null) {
+            return known;
         }
-        return lowest;
+        Branch branch = branches.computeIfAbsent(RelativePath.ROOT, root -> new Branch(root, null));
+        for (Name name : directory.names()) {
+            Branch parent = branch;
+            branch = branches.computeIfAbsent(parent.path.child(name), path -> new Branch(path, parent));
+            parent.children.add(branch);
+        }
+        return branch;
     }
 
     @Nullable

@@ -59,6 +59,10 @@ final class ScanQueue {
             static final List<Form> ALL = List.of(values());
         }
 
+        Queued at(RelativePath other) {
+            return new Queued(other, first, closing, sequence, sinceNanos, savedNanos, cause, form);
+        }
+
         boolean isRepeated() {
             return first.isBefore(closing);
         }
