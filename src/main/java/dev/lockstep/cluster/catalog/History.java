@@ -301,7 +301,7 @@ final class History {
         }
         List<Bytes> keys = new ArrayList<>();
         records.scan(from, Keys.after(Keys.SUPERSEDED), (key, _) -> keys.add(key) && keys.size() < limit);
-        return keys;
+        return List.copyOf(keys);
     }
 
     static Bytes recordKey(Bytes superseded) {

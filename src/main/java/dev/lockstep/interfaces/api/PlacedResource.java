@@ -106,6 +106,6 @@ final class PlacedResource {
             }
             along.forEach(entry -> entries.add(entry.id()));
         }
-        return entries;
+        return Set.copyOf(entries);
     }
 }

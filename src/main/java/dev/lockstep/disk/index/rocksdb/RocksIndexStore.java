@@ -101,7 +101,7 @@ public final class RocksIndexStore implements IndexStore {
         } finally {
             leave();
         }
-        return found;
+        return List.copyOf(found);
     }
 
     /// Advances the iterator to a key.
