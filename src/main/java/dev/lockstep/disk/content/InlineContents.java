@@ -23,27 +23,43 @@ public final class InlineContents {
     private final Map<Digest, InlineContent> placed = new LinkedHashMap<>();
 
     private long bytes;
+    private long waitingBytes;
 
     /// The cached content of one small file.
     ///
     /// @param file the file in the folder to which the content was written, or null if it has not been written
     ///     yet
     private record InlineContent(
-            Bytes content, long logIndex, @Nullable Inode file) {}
+            Bytes content, long logIndex, @Nullable Inode file) {
+        int heapBytes() {
+            return BYTES_EACH + content.size();
+        }
+    }
 
     /// Adds the content of a small file to the cache.
     ///
     /// @param logIndex the log index of the commit that carried the content
     public synchronized void add(Digest digest, Bytes content, long logIndex) {
         remove(digest);
-        waiting.put(digest, new InlineContent(content, logIndex, null));
-        bytes += BYTES_EACH + content.size();
+        put(digest, new InlineContent(content, logIndex, null));
+    }
+
+    private void put(Digest digest, InlineContent added) {
+        (added.file() == null ? waiting : placed).put(digest, added);
+        count(added, 1);
+    }
+
+    private void count(InlineContent one, int sign) {
+        bytes += (long) sign * one.heapBytes();
+        waitingBytes += one.file() == null ? (long) sign * one.heapBytes() : 0;
     }
 
     private @Nullable InlineContent remove(Digest digest) {
         InlineContent before = waiting.remove(digest);
         before = before == null ? placed.remove(digest) : before;
-        bytes -= before == null ? 0 : BYTES_EACH + before.content().size();
+        if (before != null) {
+            count(before, -1);
+        }
         return before;
     }
 
@@ -55,7 +71,8 @@ public final class InlineContents {
     public synchronized void placed(Digest digest, Inode file) {
         InlineContent before = waiting.remove(digest);
         if (before != null) {
-            placed.put(digest, new InlineContent(before.content(), before.logIndex(), file));
+            count(before, -1);
+            put(digest, new InlineContent(before.content(), before.logIndex(), file));
         }
     }
 
@@ -64,6 +81,11 @@ public final class InlineContents {
     public synchronized @Nullable Inode placedIn(Digest digest) {
         InlineContent carried = placed.get(digest);
         return carried == null ? null : carried.file();
+    }
+
+    /// Returns how much can be added before a content is evicted that is not in the folder yet.
+    public synchronized long freeBytes() {
+        return BYTES_MAX - waitingBytes;
     }
 
     /// Evicts file contents until the cache is within its memory limit. Contents that were already written to the
@@ -108,7 +130,9 @@ public final class InlineContents {
         for (Map<Digest, InlineContent> some : List.of(placed, waiting)) {
             some.values().removeIf(carried -> {
                 boolean isOld = carried.logIndex() <= logIndex;
-                bytes -= isOld ? BYTES_EACH + carried.content().size() : 0;
+                if (isOld) {
+                    count(carried, -1);
+                }
                 return isOld;
             });
         }

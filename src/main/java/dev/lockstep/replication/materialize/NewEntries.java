@@ -94,8 +94,15 @@ public final class NewEntries {
         return locations.act(step.to(), at -> stage(step, at));
     }
 
-    public boolean isFull() {
-        return staged.size() >= BATCH_MAX;
+    /// Returns whether the step can be added to the current batch. If the batch has taken the download of the
+    /// step's content, that content can be copied only after [#reveal].
+    public boolean canTake(Step.Create step) {
+        Content content = step.entry().content();
+        return staged.size() < BATCH_MAX
+                && (content.inlineBytes() > 0
+                        || staged.stream()
+                                .noneMatch(one -> one.file().isTaken()
+                                        && one.record().content().equals(content)));
     }
 
     /// Renames the staged files into the folder, reports the result of each, and ends the batch.

@@ -2,10 +2,15 @@ package dev.lockstep.replication.replica;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.HeapBudget;
+import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import java.io.IOException;
@@ -123,6 +128,49 @@ final class PlacingRunsTest {
 
         assertThat(done).isCompleted();
         assertThat(solo.files()).containsKeys(names.toArray(String[]::new));
+    }
+
+    @Test
+    void largeFilesWithTheSameContentNeedNoPlan() throws IOException {
+        String text = "x".repeat(Limits.INLINE_BYTES_MAX + 1);
+        solo.contents().stage(SoloFolder.file(text).digest(), Bytes.utf8(text));
+        long plans = plans();
+        solo.peerCommits(List.of(put("first", text), put("second", text)));
+        solo.pass(Duration.ofMillis(100));
+        assertThat(solo.files()).containsEntry("first", text).containsEntry("second", text);
+        assertThat(plans()).isEqualTo(plans);
+    }
+
+    @Test
+    void logThatIsAheadOfTheFolderWaitsInsteadOfFillingTheHistory() throws Exception {
+        solo.stop();
+        solo.thresholds =
+                new FolderReplica.Thresholds(true, Duration.ofHours(1), 1024, HeapBudget.LOCAL_CHANGES.bytes());
+        solo.start();
+        Bytes downloaded = Bytes.utf8("y".repeat(1 << 20));
+        solo.contents().inline().add(Digest.of(downloaded), downloaded, Long.MAX_VALUE);
+        String padding = "x".repeat(30_000);
+        int files = 3 * HeapBudget.INCOMING_CONTENTS.bytes() / padding.length();
+        List<Runnable> commits = IntStream.range(0, files)
+                .mapToObj(i -> "old/" + i)
+                .gather(Gatherers.windowFixed(16))
+                .<Runnable>map(part -> {
+                    List<Change> changes =
+                            part.stream().map(path -> put(path, path + padding)).toList();
+                    String[] texts = part.stream().map(path -> path + padding).toArray(String[]::new);
+                    return () -> solo.peerCommits(changes, texts);
+                })
+                .toList();
+        Thread log = Thread.ofPlatform().start(() -> commits.forEach(Runnable::run));
+        solo.aroundTurn = turn -> {
+            await().pollInterval(Duration.ofMillis(1))
+                    .until(() -> !log.isAlive() || log.getState() == Thread.State.WAITING);
+            turn.run();
+        };
+        solo.untilOtherThread(() -> !log.isAlive());
+        assertThat(solo.names("history")).isEmpty();
+        solo.awaitSettled();
+        assertThat(solo.files()).hasSize(3 + files);
     }
 
     private Change put(String path, String text) {

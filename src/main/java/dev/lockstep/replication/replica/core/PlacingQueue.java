@@ -54,21 +54,14 @@ public final class PlacingQueue {
     private final NavigableSet<QueuedChange> inOrder = new TreeSet<>(LOG_ORDER);
     private final Set<EntryId> saves = new HashSet<>();
     private OptionalLong bulkSinceNanos = OptionalLong.empty();
-    private long inlineBytes;
     private boolean isStalled;
     private boolean hasNewSave;
     private boolean hasYielded;
 
     /// @param entry null if the entry was deleted
     /// @param hasNewContent whether the change creates or edits a file
-    /// @param inlineBytes the size of the content if it is in memory
     public record QueuedChange(
-            EntryId id,
-            @Nullable Entry entry,
-            RelativePath path,
-            Completion position,
-            boolean hasNewContent,
-            int inlineBytes) {
+            EntryId id, @Nullable Entry entry, RelativePath path, Completion position, boolean hasNewContent) {
         private static QueuedChange of(Entry entry, RelativePath path, Applied commit) {
             boolean isNew = entry.revision().logIndex() == commit.logIndex();
             return new QueuedChange(
@@ -76,8 +69,7 @@ public final class PlacingQueue {
                     entry,
                     path,
                     Completion.inLog(isNew ? entry.revision() : entry.changed()),
-                    isNew && entry.content() instanceof Content.File,
-                    isNew ? entry.content().inlineBytes() : 0);
+                    isNew && entry.content() instanceof Content.File);
         }
     }
 
@@ -141,12 +133,12 @@ public final class PlacingQueue {
                 incoming.range(id, () -> null, commit.logIndex()).last());
         return Optional.ofNullable(index.main(id))
                 .map(index::path)
-                .map(path -> new QueuedChange(id, null, path, position, false, 0));
+                .map(path -> new QueuedChange(id, null, path, position, false));
     }
 
     /// Queues a new file that a plan has not reached, because many others are waiting for their downloads.
     public void putBack(Entry entry, PendingChange<?> change) {
-        add(new QueuedChange(entry.id(), entry, change.path(), change.span().last(), true, 0));
+        add(new QueuedChange(entry.id(), entry, change.path(), change.span().last(), true));
     }
 
     private void add(QueuedChange change) {
@@ -157,7 +149,6 @@ public final class PlacingQueue {
             incoming.suspend(change.id(), QUEUED);
             changes.put(change.id(), change);
             inOrder.add(change);
-            inlineBytes += change.inlineBytes();
         }
     }
 
@@ -175,8 +166,7 @@ public final class PlacingQueue {
     }
 
     /// Adds the next slice of a stalled queue to the coming plan. A new save gets a plan to itself, but never twice in
-    /// a
-    /// row.
+    /// a row.
     void releaseSlice() {
         hasYielded = hasNewSave && !hasYielded;
         hasNewSave = false;
@@ -204,7 +194,6 @@ public final class PlacingQueue {
     public boolean release(EntryId id) {
         QueuedChange change = changes.remove(id);
         if (change != null) {
-            inlineBytes -= change.inlineBytes();
             inOrder.remove(change);
             boolean _ = incoming.resume(id, QUEUED);
         }
@@ -246,10 +235,5 @@ public final class PlacingQueue {
 
     public int size() {
         return changes.size();
-    }
-
-    /// Returns the size of the contents that the queued files keep in memory.
-    public long inlineBytes() {
-        return inlineBytes;
     }
 }

@@ -6,6 +6,7 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.HeapBudget;
+import dev.lockstep.base.model.Limits;
 import dev.lockstep.cluster.catalog.Applied;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.index.FolderIndex;
@@ -95,10 +96,11 @@ public final class CommitIntake {
     }
 
     /// Like [#admitAll], after a plan or a slice of runs. Keeps as many permits as are needed for the queued files to
-    /// stay in
-    /// memory.
+    /// stay in memory.
     public void admitMore() {
-        long surplus = backlog.queue().inlineBytes() + BYTES_MAX - HeapBudget.INCOMING_CONTENTS.bytes();
+        // The contents of a commit are cached before it asks for its permits.
+        long freeBytes = contents.inline().freeBytes() - Limits.COMMAND_BYTES_MAX;
+        long surplus = backlog.queue().size() == 0 ? 0 : BYTES_MAX - freeBytes;
         boolean isFull = backlog.queue().size() > 0
                 && backlog.incoming().deferred().isEmpty()
                 && backlog.incoming().size() > backlog.windowMax() * 3L / 4;

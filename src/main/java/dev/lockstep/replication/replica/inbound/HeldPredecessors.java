@@ -21,8 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The changes that the last plan has held back, and that the changes of one slice would pass. Log order is stricter
-/// than
-/// [OrderRules], so the rules are asked only if there are such changes.
+/// than [OrderRules], so the rules are asked only if there are such changes.
 final class HeldPredecessors {
     private final IncomingChanges incoming;
     private final Deque<Held> later;

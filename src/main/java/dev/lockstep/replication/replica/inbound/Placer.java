@@ -57,7 +57,7 @@ public final class Placer {
         if (!(step instanceof Step.Create create) || create.entry().content().isDirectory()) {
             return place(step);
         }
-        if (batch.isFull()) {
+        if (!batch.canTake(create)) {
             reveal();
         }
         StepResult result = batch.stage(create);

@@ -225,7 +225,9 @@ public final class PlacingOrder {
                 return isSlow ? known.with(PendingChange.Pace.SLOW) : known;
             });
             pending.addAll(changes.skipped(pending));
-            trees.backlog().queue().predecessors(hasDeletion).forEach(file -> pending.add(changes.describe(file)));
+            if (!pending.isEmpty()) {
+                trees.backlog().queue().predecessors(hasDeletion).forEach(file -> pending.add(changes.describe(file)));
+            }
             order = new OrderPass<>(
                     pending, reason -> reason == HoldReason.FETCHING || reason == HoldReason.NO_SPACE, begunNanos);
             return order.turns();

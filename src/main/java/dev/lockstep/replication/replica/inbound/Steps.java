@@ -152,8 +152,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         private final PlacingOrder.Pass pass;
 
         /// The removals, each directory after its files. They run after all other steps. Only removals in ordered
-        /// directories
-        /// run earlier, in commit order.
+        /// directories run earlier, in commit order.
         private final List<Step.Remove> removals = new ArrayList<>();
 
         private final Set<DiskName> usedNames = new HashSet<>();
