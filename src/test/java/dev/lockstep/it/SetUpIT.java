@@ -78,6 +78,8 @@ final class SetUpIT {
         two.shell("chmod o+rx shared");
         String finding = "more open on server2 than on server1";
         Await.byCommand(finding, Duration.ofMinutes(1), () -> one.done("status").contains(finding));
+        // Each server collects the reports of the members on its own schedule.
+        Await.byCommand(finding, Duration.ofMinutes(1), () -> two.done("status").contains(finding));
         assertThat(two.run("doctor").output()).contains(finding, "[folder-more-open]");
     }
 
