@@ -33,7 +33,7 @@ public record Listing(
     /// One entry of a listing. A directory's totals leave out the subdirectories that the caller may not list.
     /// They are null if the caller may not list the directory itself, or if it has too many entries to count.
     ///
-    /// @param type `file`, `symlink` or `directory`
+    /// @param type "file", "symlink" or "directory"
     /// @param size the size in bytes. For a directory, the total size of all files below it
     /// @param files the number of files below a directory; null for other types
     /// @param modified the mtime of a file. For a directory, the time of the last change below it

@@ -15,7 +15,7 @@ public record UsageReport(String path, long index, EntryUsage total, List<EntryU
 
     /// The disk usage of one entry, including everything below it.
     ///
-    /// @param type `file`, `symlink` or `directory`
+    /// @param type "file", "symlink" or "directory"
     /// @param bytes the size of the current files
     /// @param historyBytes the size of the old versions that at least one server still stores. Identical versions
     ///     are counted once

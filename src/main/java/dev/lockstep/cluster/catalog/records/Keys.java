@@ -156,7 +156,7 @@ public final class Keys {
     }
 
     /// Returns the start of the key range that lists the replaced state directories of a node. A zero byte
-    /// follows the node name, so the range for `node1` excludes `node10`.
+    /// follows the node name, so the range for `web1` excludes `web10`.
     public static Bytes firstLostStore(NodeId node) {
         return ofNode(LOST_STORE, node, 1);
     }
