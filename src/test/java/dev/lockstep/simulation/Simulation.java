@@ -261,7 +261,10 @@ final class Simulation {
                 .map(one -> new RoutineOracle(this, one, script))
                 .orElse(null);
         locks = script.has(Script.Happening.Locks.class) ? new SimulatedLocks(this, script) : null;
-        databases = script.has(Script.Happening.UsesDatabase.class) ? new DatabaseOracle(this, setting.seed()) : null;
+        databases =
+                script.has(Script.Happening.UsesDatabase.class) || script.has(Script.Happening.HandlesDatabase.class)
+                        ? new DatabaseOracle(this, setting.seed())
+                        : null;
         machines.forEach(SimulatedMachine::start);
         soundnessChanged();
         follower.follow(script.lines().isEmpty() ? 0 : script.lines().getLast().atNanos());
