@@ -60,7 +60,7 @@ final class LocalBarriers implements TurnTaker {
         private final BooleanSupplier pass;
         /// The files whose changes are not committed yet. Null until the changes that were reported before
         /// this wait began have all been scanned.
-        private @Nullable Set<Inode> differing;
+        private @Nullable AwaitedFiles differing;
 
         /// The result of [#invalidations] when the files in `differing` were collected.
         private long invalidations;
@@ -166,14 +166,14 @@ final class LocalBarriers implements TurnTaker {
             if (barrier.differing == null
                     && (observation.areAllListed() || guard.haltReason() != null)
                     && oldest.computeIfAbsent(barrier.subtree, scans::oldestSequence) > barrier.sequence) {
-                barrier.differing = files.changed(barrier.subtree);
+                barrier.differing = files.awaited(barrier.subtree);
             }
             if (barrier.differing != null) {
-                barrier.differing.removeIf(
+                barrier.differing.update(
                         file -> needsNoWait(file) || scans.changing().isPassable(file, barrier.sequence));
-                scans.kinds().live().hurry(barrier.differing);
+                scans.kinds().live().hurry(barrier.differing.files());
             }
-            return barrier.differing != null && barrier.differing.isEmpty() && barrier.pass.getAsBoolean();
+            return barrier.differing != null && barrier.differing.files().isEmpty() && barrier.pass.getAsBoolean();
         });
     }
 

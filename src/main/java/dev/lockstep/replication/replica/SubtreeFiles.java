@@ -58,6 +58,11 @@ final class SubtreeFiles {
         return files;
     }
 
+    /// Begins to wait for the [#changed] files.
+    AwaitedFiles awaited(Subtree subtree) {
+        return new AwaitedFiles(observation, index, changed(subtree));
+    }
+
     /// Returns the file's path if the file is in the subtree, and empty otherwise. During renames a file can have
     /// four different paths, so this method tries them all: the path on disk, in the folder index, in a pending
     /// proposal, and after committed renames of parent directories.
