@@ -71,6 +71,18 @@ final class DatabaseSimulationTest {
         assertThat(Soak.run(seed, 1, DatabaseChores::script)).as(rule).isEmpty();
     }
 
+    /// The first crash leaves an empty database and an empty journal, which are replicated as plain files.
+    @Test
+    void replicatedEmptyJournalIsDeletedIfTheFirstTransactionStaysUnfinished()
+            throws IOException, InterruptedException {
+        List<Script.Line> crashes = List.of(
+                at(0, new Happening.UsesDatabase(1, 11, 4, false, false, 3)),
+                at(10_051, new Happening.UsesDatabase(1, 1, 2, false, true, 19)));
+
+        assertThat(Soak.run(851023, 1, seed -> DatabaseChores.script(seed).with(crashes)))
+                .isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void staleServerDoesNotDisplaceDaysOfWork(long seed) {

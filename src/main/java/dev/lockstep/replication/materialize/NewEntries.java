@@ -121,10 +121,10 @@ public final class NewEntries {
     /// the name is in use.
     private StepResult stage(Step.Create step, Location at) throws IOException {
         Entry entry = step.entry();
+        kinds.live().prepareName(entry.content(), at.path());
         if (entry.content().inlineBytes() == 0 && at.root().stat(at.path()) != null) {
             return changed(at);
         }
-        kinds.live().prepareName(entry.content(), at.path());
         Precedent directory = directories.get(step.to().directory());
         if (directory == null) {
             directory = directory(step.to(), at);

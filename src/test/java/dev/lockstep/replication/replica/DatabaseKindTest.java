@@ -58,6 +58,19 @@ final class DatabaseKindTest {
     }
 
     @Test
+    void fileIsReportedIfTheJournalOfAFirstTransactionHasItsName() throws Exception {
+        folder.save("app.db", "");
+        folder.save("app.db-journal", "\0".repeat(512));
+        solo.awaitSettled();
+
+        solo.peerCreates("app.db-journal", "");
+        solo.until(() -> !solo.status().unplaceable().isEmpty());
+
+        assertThat(solo.status().unplaceable().getFirst().reason()).contains("belongs to a SQLite database");
+        assertThat(solo.folder.resolve("app.db-journal")).hasSize(512);
+    }
+
+    @Test
     void companionsOfAnIgnoredDatabaseAreNeitherSentNorReceived() throws Exception {
         folder.save(".lockstepignore", "app.db\n");
         solo.awaitSettled();

@@ -181,7 +181,9 @@ final class DatabaseRecognition {
     boolean isReserved(RelativePath path) throws IOException {
         RelativePath database = databaseOf(path).orElse(null);
         return database != null
-                && (isIgnored(database) ? filesAt(database).exists() : find(database, Sign.NONE) != null);
+                && (isIgnored(database)
+                        ? filesAt(database).exists()
+                        : databaseWith(path).isPresent());
     }
 
     /// Returns whether the database and its companions were received as separate files, and are unchanged since.

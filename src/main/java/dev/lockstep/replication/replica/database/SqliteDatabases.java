@@ -200,7 +200,11 @@ public final class SqliteDatabases implements Handling, LiveFiles {
             return Neighbour.UNRELATED;
         }
         if (database.kind() instanceof FileKind.Database) {
-            return Neighbour.OWNER;
+            // The catalog deletes the companions only together with an image that is not empty. A database whose
+            // first transaction is unfinished has an empty one.
+            return !database.isRead()
+                    ? Neighbour.AWAITED
+                    : database.content().fileBytes() > 0 ? Neighbour.OWNER : Neighbour.UNRELATED;
         }
         RelativePath path = trees.observation().path(database.diskName());
         boolean isAwaited = Optional.ofNullable(path)
