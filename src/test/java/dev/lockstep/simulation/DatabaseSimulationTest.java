@@ -65,7 +65,8 @@ final class DatabaseSimulationTest {
         "811494, a database that one server writes has no conflict after a power loss",
         "811861, a plain file is durable before it gets an image in place",
         "812083, a database that was renamed over another one is recognized at once",
-        "841115, a mark waits for the edition that has replaced an uncommitted database"
+        "841115, a mark waits for the edition that has replaced an uncommitted database",
+        "882505, a new empty file is not mistaken for the ignore file after a power loss"
     })
     void choresThatOnceFailed(long seed, String rule) throws IOException, InterruptedException {
         assertThat(Soak.run(seed, 1, DatabaseChores::script)).as(rule).isEmpty();

@@ -2,6 +2,7 @@ package dev.lockstep.replication.reconcile;
 
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Revision;
@@ -556,7 +557,8 @@ public final class Reconciler {
     ///    file also loses only its index record, and stays in the folder as an ignored file.
     /// 2. The catalog has a new entry with the same name. The file is recorded as that entry if it has the same
     ///    content, or as an outdated version of it if the name must not be missing in between.
-    /// 3. The file is a spare, and the entry has no main file any more. The spare becomes the main file.
+    /// 3. The file is a spare, and the entry has no main file any more. The spare becomes the main file, unless
+    ///    it is damaged and empty, and may therefore be another file.
     /// 4. Otherwise the file has no local change that could be lost. It is moved from the folder to the history.
     private void compareSurplus(IndexRecord written, Item item) {
         IndexRecord base = Trees.resumed(written, item);
@@ -572,6 +574,7 @@ public final class Reconciler {
         boolean isLostLock = isDamaged
                 && trees.entry(written.id()) == null
                 && LockFiles.isOne(item.diskName().name(), item.content());
+        boolean isEmptyRemnant = isDamaged && item.content() instanceof Content.File file && file.sizeBytes() == 0;
         if (isChanged || isLostLock || trees.catalog().isReleased(written.id())) {
             records.add(new Step.Forget(item.inode()));
         } else if (successor != null && successor.content().equals(item.content())) {
@@ -580,7 +583,10 @@ public final class Reconciler {
         } else if (successor != null && isReplacedInPlace(item, successor)) {
             found.add(successor.id());
             rebase(item.record(successor.id(), Revision.OUTDATED, false));
-        } else if (written.isSpare() && trees.index().main(written.id()) == null && found.add(written.id())) {
+        } else if (written.isSpare()
+                && !isEmptyRemnant
+                && trees.index().main(written.id()) == null
+                && found.add(written.id())) {
             rebase(base.spare(false));
         } else {
             arrangement.remove(item);

@@ -671,9 +671,16 @@ public final class AfterPowerLoss {
                     .map(HistoryRecord::entry)
                     .orElseGet(() -> Objects.requireNonNull(base).id());
             IndexRecord main = index.main(id);
-            index.put(outdated(item, id, main != null && observation.item(main.inode()) != null));
+            boolean hasMain = main != null && observation.item(main.inode()) != null;
+            index.put(outdated(item, id, hasMain || (base == null && isEmptyElsewhere(item, id))));
             observation.refresh(item.inode());
         }
+    }
+
+    /// Returns whether the file is empty, and is not at the path of the entry. Perhaps only the mtime connects the
+    /// two, so the file must not represent the entry: a program that renamed it would rename the entry everywhere.
+    private boolean isEmptyElsewhere(Item item, EntryId id) {
+        return item.stamp().sizeBytes() == 0 && !Objects.equals(catalog.path(id), locations.path(item.diskName()));
     }
 
     private static IndexRecord outdated(Item item, EntryId id, boolean isSpare) {
