@@ -2,6 +2,7 @@ package dev.lockstep.base.model;
 
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The name of a node, chosen by the administrator.
 ///
@@ -37,5 +38,16 @@ public record NodeId(String value) implements Comparable<NodeId> {
     @Override
     public String toString() {
         return value;
+    }
+
+    /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1 compiler.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NodeId that && value.equals(that.value);
+    }
+
+    @Override
+    public int hashCode() {
+        return value.hashCode();
     }
 }

@@ -1,6 +1,7 @@
 package dev.lockstep.base.model;
 
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Identifies a state directory (a "store"), and is never reused. The id is either a random number or the digest
 /// of the node's authentication key.
@@ -30,5 +31,16 @@ public record StoreId(String value) implements Comparable<StoreId> {
     @Override
     public String toString() {
         return value;
+    }
+
+    /// Overridden for speed. The `equals` method that Java generates for records is slow under the C1 compiler.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof StoreId that && value.equals(that.value);
+    }
+
+    @Override
+    public int hashCode() {
+        return value.hashCode();
     }
 }

@@ -7,9 +7,9 @@ import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.linux.NativeCalls;
 import dev.lockstep.disk.linux.Scratch;
 import dev.lockstep.disk.linux.SystemCall;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// An open directory. The handle still refers to the same directory after the directory is moved. Not
@@ -47,7 +47,7 @@ public final class DirectoryHandle implements AutoCloseable {
         return descriptor.use((scratch, number) -> {
             long bytes = NativeCalls.call(
                     scratch, SystemCall.GETDENTS64, number, scratch.io().address(), Scratch.IO_BYTES, 0);
-            decode(scratch.io(), NativeFolderRoot.require(bytes, "list", path), items);
+            decode(scratch.copyOfIo(NativeFolderRoot.require(bytes, "list", path)), items);
             return bytes > 0;
         });
     }
@@ -65,7 +65,7 @@ public final class DirectoryHandle implements AutoCloseable {
                 boolean isRead = item.isNameable()
                         && item.kind() != Kind.DIRECTORY
                         && Statx.read(scratch, number, scratch.put(item.name())) >= 0;
-                look.at(item, isRead ? numbers.stamp(scratch.struct()) : null);
+                look.at(item, isRead ? numbers.stamp(new Statx(scratch)) : null);
             }
             return true;
         });
@@ -73,17 +73,16 @@ public final class DirectoryHandle implements AutoCloseable {
 
     /// Decodes the records of getdents64(2). Each record has the inode (8 bytes), the offset (8), the record
     /// length (2), the file type (1) and the zero-terminated name.
-    private static void decode(MemorySegment records, long bytes, List<DirectoryItem> items) {
-        for (long at = 0; at < bytes; at += records.get(ValueLayout.JAVA_SHORT, at + 16) & 0xffff) {
-            long end = at + NAME_OFFSET;
-            while (records.get(ValueLayout.JAVA_BYTE, end) != 0) {
+    private static void decode(ByteBuffer records, List<DirectoryItem> items) {
+        byte[] all = records.array();
+        for (int at = 0; at < all.length; at += records.getChar(at + 16)) {
+            int end = at + NAME_OFFSET;
+            while (all[end] != 0) {
                 end++;
             }
-            byte[] name = new byte[(int) (end - at - NAME_OFFSET)];
-            MemorySegment.copy(records, ValueLayout.JAVA_BYTE, at + NAME_OFFSET, name, 0, name.length);
+            byte[] name = Arrays.copyOfRange(all, at + NAME_OFFSET, end);
             if (!isDots(name)) {
-                int type = records.get(ValueLayout.JAVA_BYTE, at + NAME_OFFSET - 1);
-                items.add(new DirectoryItem(Bytes.wrap(name), Kind.ofDirectoryType(type)));
+                items.add(new DirectoryItem(Bytes.wrap(name), Kind.ofDirectoryType(all[at + NAME_OFFSET - 1])));
             }
         }
     }

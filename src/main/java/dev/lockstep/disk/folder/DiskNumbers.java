@@ -1,7 +1,6 @@
 package dev.lockstep.disk.folder;
 
 import dev.lockstep.disk.folder.metadata.Stamp;
-import java.lang.foreign.MemorySegment;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -30,26 +29,26 @@ final class DiskNumbers {
     private final Map<Mount, Known> mounted = new ConcurrentHashMap<>();
     private final Map<Long, Long> kept = new ConcurrentHashMap<>();
 
-    /// @param root the `struct statx` of the folder's root, as read by [Statx]
-    DiskNumbers(MemorySegment root) {
+    /// @param root the stat data of the folder's root
+    DiskNumbers(Statx root) {
         own = mount(root);
     }
 
-    private static Mount mount(MemorySegment statx) {
-        return new Mount(Statx.mount(statx), Statx.device(statx));
+    private static Mount mount(Statx statx) {
+        return new Mount(statx.mount(), statx.device());
     }
 
     /// Whether the stat data describes the root directory of a mounted file system that has no disk number yet.
-    boolean isNew(MemorySegment statx) {
-        if (!Statx.isTopOfMount(statx) || mount(statx).equals(own)) {
+    boolean isNew(Statx statx) {
+        if (!statx.isTopOfMount() || mount(statx).equals(own)) {
             return false;
         }
         Known known = mounted.get(mount(statx));
         return known == null || !known.top().equals(top(statx));
     }
 
-    private static Top top(MemorySegment statx) {
-        Stamp stamp = Statx.stamp(statx);
+    private static Top top(Statx statx) {
+        Stamp stamp = statx.stamp();
         return new Top(stamp.inode(), stamp.birthNanos());
     }
 
@@ -58,7 +57,7 @@ final class DiskNumbers {
     /// @param statx the stat data for which [#isNew] returned true
     /// @param id distinguishes file systems that were created in the same second; 0 if the file system has no
     ///     stable id
-    void add(MemorySegment statx, long id) {
+    void add(Statx statx, long id) {
         Top top = top(statx);
         long mixed = mixed(mixed(mixed(id) ^ top.inode()) ^ top.birthNanos());
         mounted.put(mount(statx), new Known(top, MADE | mixed >>> 2));
@@ -71,9 +70,9 @@ final class DiskNumbers {
         return second ^ second >>> 31;
     }
 
-    Stamp stamp(MemorySegment statx) {
-        if (Statx.mount(statx) == own.mount() && Statx.device(statx) == own.device()) {
-            return Statx.stamp(statx, 0);
+    Stamp stamp(Statx statx) {
+        if (statx.mount() == own.mount() && statx.device() == own.device()) {
+            return statx.stamp(0);
         }
         Mount mount = mount(statx);
         long number = mount.device() - own.device();
@@ -82,7 +81,7 @@ final class DiskNumbers {
             // An entry on an unknown mount gets a number that cannot match any known file system.
             number = known == null ? UNKNOWN + mount.mount() : known.number();
         }
-        return Statx.stamp(statx, number == 0 ? 0 : kept.getOrDefault(number, number));
+        return statx.stamp(number == 0 ? 0 : kept.getOrDefault(number, number));
     }
 
     /// Lets a file system keep its earlier disk number: `before` is reported instead of the newly assigned number

@@ -41,7 +41,7 @@ final class FileLeases {
     private static long setAsOwner(Descriptor file, int type) {
         return file.use((scratch, number) -> {
             int read = Statx.readOpen(scratch, number);
-            return read < 0 ? read : setAs(Statx.stamp(scratch.struct()).owner(), scratch, number, type);
+            return read < 0 ? read : setAs(new Statx(scratch).stamp().owner(), scratch, number, type);
         });
     }
 

@@ -10,7 +10,6 @@ import dev.lockstep.disk.linux.SystemCall;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -153,7 +152,7 @@ public final class Inotify implements AutoCloseable {
             }
             // An inotify instance has no end of file, so a read of 0 bytes means that the descriptor is invalid.
             NativeFolderRoot.require(bytes == 0 ? -BAD_DESCRIPTOR : bytes, "read", "inotify");
-            return decode(scratch.io(), bytes);
+            return decode(scratch.copyOfIo(bytes));
         } finally {
             scratches.give(scratch);
             if (mounts != null) {
@@ -191,10 +190,8 @@ public final class Inotify implements AutoCloseable {
         return (struct.get(ValueLayout.JAVA_SHORT, 22) & POLL_PRIORITY) != 0;
     }
 
-    private static List<Event> decode(MemorySegment buffer, long bytes) {
-        // One copy to the heap is much faster than a checked access to native memory for each byte of a name.
-        byte[] all = buffer.asSlice(0, bytes).toArray(ValueLayout.JAVA_BYTE);
-        ByteBuffer fields = ByteBuffer.wrap(all).order(ByteOrder.nativeOrder());
+    private static List<Event> decode(ByteBuffer fields) {
+        byte[] all = fields.array();
         List<Event> decoded = new ArrayList<>();
         for (int at = 0, next; at < all.length; at = next) {
             int start = at + EVENT_BYTES;

@@ -85,7 +85,7 @@ final class NativeFileHandle implements FileHandle {
 
     @Override
     public Stamp stamp() throws FolderException {
-        return Statx.of(descriptor, numbers::stamp);
+        return numbers.stamp(Statx.of(descriptor));
     }
 
     @Override
@@ -95,7 +95,7 @@ final class NativeFileHandle implements FileHandle {
 
     /// Returns the stat data with the kernel's device number instead of Lockstep's stable disk number.
     Stamp deviceStamp() throws FolderException {
-        return Statx.of(descriptor, Statx::stamp);
+        return Statx.of(descriptor).stamp();
     }
 
     @Override

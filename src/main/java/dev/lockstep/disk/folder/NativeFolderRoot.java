@@ -94,7 +94,7 @@ public final class NativeFolderRoot implements FolderRoot {
         }
         Descent descent = isKernelWalking ? Descent.on(scratch, number) : Descent.componentWise();
         require(Statx.readOpen(scratch, number), "stat", dir);
-        DiskNumbers numbers = new DiskNumbers(scratch.struct());
+        DiskNumbers numbers = new DiskNumbers(new Statx(scratch));
         scratches.give(scratch);
         Descriptor descriptor = new Descriptor(number, dir, scratches);
         return new NativeFolderRoot(dir, scratches, descriptor, descent, numbers);
@@ -119,13 +119,13 @@ public final class NativeFolderRoot implements FolderRoot {
     }
 
     long uniqueMount() throws FolderException {
-        return Statx.of(descriptor, Statx::uniqueMount);
+        return Statx.of(descriptor).uniqueMount();
     }
 
     /// Returns the stat data of the root, with the kernel's device number instead of Lockstep's stable disk
     /// number.
     private Stamp deviceStamp() throws FolderException {
-        return Statx.of(descriptor, Statx::stamp);
+        return Statx.of(descriptor).stamp();
     }
 
     @Override
@@ -184,10 +184,11 @@ public final class NativeFolderRoot implements FolderRoot {
                     ? Statx.readOpen(scratch, root)
                     : (int) atParent(scratch, path, parent -> Statx.read(scratch, parent, scratch.put(path.name())));
             if (result >= 0) {
-                if (numbers.isNew(scratch.struct())) {
-                    numbers.add(scratch.struct(), fileSystemId(path));
+                Statx statx = new Statx(scratch);
+                if (numbers.isNew(statx)) {
+                    numbers.add(statx, fileSystemId(path));
                 }
-                return numbers.stamp(scratch.struct());
+                return numbers.stamp(statx);
             }
             if (isAbsence(Errno.of(-result))) {
                 return null;
@@ -406,7 +407,7 @@ public final class NativeFolderRoot implements FolderRoot {
 
     private static void requireRegular(Scratch scratch, int place, RelativePath path) throws FolderException {
         require(Statx.readOpen(scratch, place), "stat", path);
-        switch (Statx.stamp(scratch.struct()).kind()) {
+        switch (new Statx(scratch).stamp().kind()) {
             case FILE -> {}
             case DIRECTORY -> throw FolderException.of(Errno.IS_DIRECTORY, "open", path);
             case SYMLINK -> throw FolderException.of(Errno.LOOP, "open", path);
@@ -499,7 +500,7 @@ public final class NativeFolderRoot implements FolderRoot {
             int place = open(scratch, path, OpenFlags.PLACE, 0);
             boolean isFile = place >= 0
                     && Statx.readOpen(scratch, place) >= 0
-                    && isFileButNoProgram(Statx.stamp(scratch.struct()), path);
+                    && isFileButNoProgram(new Statx(scratch).stamp(), path);
             int flags = OpenFlags.WRITE_ONLY | OpenFlags.NONBLOCK | OpenFlags.CLOSE_ON_EXEC;
             int number = isFile ? NativeCalls.openat(scratch, place, scratch.putDescriptor(place), flags, 0) : -1;
             for (int open : new int[] {number, place}) {
@@ -587,7 +588,7 @@ public final class NativeFolderRoot implements FolderRoot {
             throws FolderException {
         return opened(operation, path, (scratch, place) -> {
             require(Statx.readOpen(scratch, place), "stat", path);
-            Stamp stamp = numbers.stamp(scratch.struct());
+            Stamp stamp = numbers.stamp(new Statx(scratch));
             if (expected != null && !stamp.isSameInode(expected)) {
                 throw FolderException.of(Errno.NOT_FOUND, operation, path);
             }

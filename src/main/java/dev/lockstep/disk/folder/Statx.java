@@ -7,9 +7,9 @@ import dev.lockstep.disk.linux.Scratch;
 import dev.lockstep.disk.linux.SystemCall;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.util.function.Function;
 
-/// Reads `struct statx` (statx(2)), which has the same layout on all architectures.
+/// A `struct statx` (statx(2)), which has the same layout on all architectures. An instance is a copy on the heap,
+/// because one copy is much faster than a checked access to native memory for each field.
 final class Statx {
     /// AT_EMPTY_PATH, which makes a call act on the descriptor itself.
     static final int EMPTY_PATH = 0x1000;
@@ -27,7 +27,15 @@ final class Statx {
     private static final int TOP_OF_MOUNT = 0x2000;
     private static final long NANOS = 1_000_000_000L;
 
-    private Statx() {}
+    /// The fields up to and including the mount id.
+    private static final int BYTES = 152;
+
+    private final int[] words = new int[BYTES / Integer.BYTES];
+
+    /// Copies the result of [#read] or [#readOpen].
+    Statx(Scratch scratch) {
+        MemorySegment.copy(scratch.struct(), ValueLayout.JAVA_INT, 0, words, 0, words.length);
+    }
 
     /// Reads the stat data of `path` into [Scratch#struct()].
     static int read(Scratch scratch, int directory, long path) {
@@ -45,61 +53,68 @@ final class Statx {
         return (int) NativeCalls.call(scratch, SystemCall.STATX, directory, path, flags, ASKED, struct, 0);
     }
 
-    static <T> T of(Descriptor open, Function<MemorySegment, T> conversion) throws FolderException {
+    static Statx of(Descriptor open) throws FolderException {
         return open.use((scratch, number) -> {
             NativeFolderRoot.require(readOpen(scratch, number), "stat", open);
-            return conversion.apply(scratch.struct());
+            return new Statx(scratch);
         });
     }
 
     /// The id of the entry's mount; 0 on kernels before 5.8.
-    static long mount(MemorySegment statx) {
-        return (statx.get(ValueLayout.JAVA_INT, 0) & MOUNT) == 0 ? 0 : statx.get(ValueLayout.JAVA_LONG, 144);
+    long mount() {
+        return (intAt(0) & MOUNT) == 0 ? 0 : longAt(144);
     }
 
     /// Like [#mount], but returns only an id that is never reused. Returns 0 on kernels before 6.8.
-    static long uniqueMount(MemorySegment statx) {
-        return (statx.get(ValueLayout.JAVA_INT, 0) & UNIQUE_MOUNT) == 0 ? 0 : mount(statx);
+    long uniqueMount() {
+        return (intAt(0) & UNIQUE_MOUNT) == 0 ? 0 : mount();
     }
 
-    static boolean isTopOfMount(MemorySegment statx) {
-        return (statx.get(ValueLayout.JAVA_LONG, 8) & TOP_OF_MOUNT) != 0;
+    boolean isTopOfMount() {
+        return (longAt(8) & TOP_OF_MOUNT) != 0;
     }
 
     /// Returns the kernel's device number, computed as the major number times 2^32 plus the minor number.
-    static long device(MemorySegment statx) {
-        return Integer.toUnsignedLong(statx.get(ValueLayout.JAVA_INT, 136)) << 32
-                | Integer.toUnsignedLong(statx.get(ValueLayout.JAVA_INT, 140));
+    long device() {
+        return Integer.toUnsignedLong(intAt(136)) << 32 | Integer.toUnsignedLong(intAt(140));
     }
 
-    /// Converts a `struct statx` to a `Stamp`. The result has the kernel's device number, not Lockstep's stable
-    /// disk number.
-    static Stamp stamp(MemorySegment statx) {
-        return stamp(statx, device(statx));
+    /// Returns the stat data with the kernel's device number, not Lockstep's stable disk number.
+    Stamp stamp() {
+        return stamp(device());
     }
 
-    static Stamp stamp(MemorySegment statx, long device) {
-        int mode = statx.get(ValueLayout.JAVA_SHORT, 28) & 0xffff;
-        boolean hasBirth = (statx.get(ValueLayout.JAVA_INT, 0) & BIRTH) != 0;
+    Stamp stamp(long device) {
+        int mode = intAt(28) & 0xffff;
+        boolean hasBirth = (intAt(0) & BIRTH) != 0;
         Kind kind = Kind.ofMode(mode);
         return new Stamp(
                 kind,
                 device,
-                statx.get(ValueLayout.JAVA_LONG, 32),
-                hasBirth ? nanosAt(statx, 80) : 0,
-                statx.get(ValueLayout.JAVA_LONG, 40),
-                nanosAt(statx, 112),
-                nanosAt(statx, 96),
+                longAt(32),
+                hasBirth ? nanosAt(80) : 0,
+                longAt(40),
+                nanosAt(112),
+                nanosAt(96),
                 mode & 07777,
-                statx.get(ValueLayout.JAVA_INT, 16),
-                statx.get(ValueLayout.JAVA_INT, 20),
-                statx.get(ValueLayout.JAVA_INT, 24),
+                intAt(16),
+                intAt(20),
+                intAt(24),
                 kind == Kind.SYMLINK ? "" : null,
                 null);
     }
 
-    private static long nanosAt(MemorySegment statx, long offset) {
-        return nanos(statx.get(ValueLayout.JAVA_LONG, offset), statx.get(ValueLayout.JAVA_INT, offset + 8));
+    private int intAt(int offset) {
+        return words[offset / Integer.BYTES];
+    }
+
+    /// Both supported architectures are little-endian.
+    private long longAt(int offset) {
+        return Integer.toUnsignedLong(intAt(offset)) | (long) intAt(offset + Integer.BYTES) << 32;
+    }
+
+    private long nanosAt(int offset) {
+        return nanos(longAt(offset), intAt(offset + 8));
     }
 
     static long nanos(long seconds, int nanosOfSecond) {
