@@ -179,8 +179,11 @@ public final class FolderContents {
 
     /// Returns whether, according to the folder index, the file at this path has this digest.
     public boolean isAt(RelativePath path, Digest digest) {
-        return index.byContent(digest, CANDIDATES_MAX).stream()
-                .anyMatch(held -> path.equals(index.path(held)) && held.kind().isContentInFile());
+        IndexRecord held = index.at(path);
+        return held != null
+                && held.content() instanceof Content.File file
+                && file.digest().equals(digest)
+                && held.kind().isContentInFile();
     }
 
     /// Returns whether, according to the folder index, the local file of this catalog entry has this content.

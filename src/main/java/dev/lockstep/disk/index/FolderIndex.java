@@ -39,10 +39,12 @@ public final class FolderIndex implements AutoCloseable {
     private static final byte BY_CONTENT = 'c';
     private static final byte SPARE = 's';
     private static final byte PROPOSAL = 'o';
-    /// The database key under which a clean shutdown stores two totals: the number of records and the total file
-    /// size. The totals are not stored if the folder has hard links, or several local files for one catalog
-    /// entry. Release 1.0.0 uses only the first total, and removes the key at startup.
+    /// The database key under which a clean shutdown stores the number of records, the total file size and the
+    /// [KeyCeilings]. They are not stored if the folder has hard links, or several local files for one catalog
+    /// entry. Every release removes the key at startup, and older ones store only its first numbers.
     private static final byte[] RECORD_COUNT = {'n'};
+
+    private static final int RECORD_COUNT_BYTES = 2 * Long.BYTES + KeyCeilings.BYTES;
     /// The key that is present once the owners that release 1.2 has left are repaired.
     private static final byte[] OWNERS_REPAIRED = {'r'};
 
@@ -67,15 +69,19 @@ public final class FolderIndex implements AutoCloseable {
     private final IndexStore store;
 
     private @Nullable Workspace workspace;
-    private final LruCache<Inode, IndexRecord> records =
-            new LruCache<>(this::readRecord, 10 * CACHE_PART_BYTES, _ -> Inode.HEAP_BYTES, IndexRecord::heapBytes);
+    private final KeyCeilings ceilings = new KeyCeilings();
+    private final LruCache<Inode, IndexRecord> records = new LruCache<>(
+            inode -> ceilings.mayInclude(inode) ? readRecord(inode) : null,
+            10 * CACHE_PART_BYTES,
+            _ -> Inode.HEAP_BYTES,
+            IndexRecord::heapBytes);
     private final LruCache<DiskName, Inode> diskNames = new LruCache<>(
             diskName -> readInode(diskNameKey(diskName)),
             4 * CACHE_PART_BYTES,
             diskName -> 2 * Inode.HEAP_BYTES + diskName.name().heapBytes(),
             _ -> Inode.HEAP_BYTES);
     private final LruCache<EntryId, Inode> mains = new LruCache<>(
-            id -> readInode(key(BY_ENTRY, id.value())),
+            id -> ceilings.mayInclude(id) ? readInode(key(BY_ENTRY, id.value())) : null,
             2 * CACHE_PART_BYTES,
             _ -> 3 * Long.BYTES,
             _ -> Inode.HEAP_BYTES);
@@ -96,16 +102,20 @@ public final class FolderIndex implements AutoCloseable {
         this.store = store;
 
         byte[] count = store.get(RECORD_COUNT);
-        if (count == null || count.length < 2 * Long.BYTES) {
+        if (count == null || count.length < RECORD_COUNT_BYTES) {
             store.scan(new byte[] {BY_INODE}, (key, value) -> {
+                IndexRecord record = RecordBytes.decode(value);
                 entries++;
-                fileBytes += RecordBytes.decode(value).content().fileBytes();
-                updateFlags(inode(key, 1), RecordBytes.isSpare(value));
+                fileBytes += record.content().fileBytes();
+                ceilings.add(record);
+                updateFlags(inode(key, 1), record.isSpare());
                 return true;
             });
         } else {
-            entries = ByteBuffer.wrap(count).getLong();
-            fileBytes = ByteBuffer.wrap(count).getLong(Long.BYTES);
+            ByteBuffer in = ByteBuffer.wrap(count);
+            entries = in.getLong();
+            fileBytes = in.getLong();
+            ceilings.readFrom(in);
         }
         if (count != null) {
             write(List.of(new Write(RECORD_COUNT, null)));
@@ -128,11 +138,10 @@ public final class FolderIndex implements AutoCloseable {
     /// them. Nothing may be written to the index afterwards.
     @Override
     public synchronized void close() {
-        byte[] count = ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(entries)
-                .putLong(fileBytes)
-                .array();
-        write(hasSpares || hasLinks ? List.of() : List.of(new Write(RECORD_COUNT, count)));
+        ByteBuffer count =
+                ByteBuffer.allocate(RECORD_COUNT_BYTES).putLong(entries).putLong(fileBytes);
+        ceilings.writeTo(count);
+        write(hasSpares || hasLinks ? List.of() : List.of(new Write(RECORD_COUNT, count.array())));
     }
 
     private void updateFlags(Inode inode, boolean isSpare) {
@@ -558,6 +567,7 @@ public final class FolderIndex implements AutoCloseable {
         Inode file = record.inode();
         byte[] inode = key(file);
         updateFlags(file, record.isSpare());
+        ceilings.add(record);
         count(record);
         fileBytes += record.content().fileBytes()
                 - (before == null ? 0 : before.content().fileBytes());

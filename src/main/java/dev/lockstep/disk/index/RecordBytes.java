@@ -53,10 +53,6 @@ final class RecordBytes {
         return in.hasRemaining() ? record.of(KindBytes.kind(in)) : record;
     }
 
-    static boolean isSpare(byte[] encoded) {
-        return (encoded[0] & IS_SPARE) != 0;
-    }
-
     static byte[] written(ByteBuffer out) {
         byte[] encoded = new byte[out.position()];
         out.flip().get(encoded);

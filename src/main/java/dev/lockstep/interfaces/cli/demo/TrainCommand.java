@@ -77,7 +77,7 @@ public final class TrainCommand implements Callable<Integer> {
         }
     }
 
-    /// The nodes without keys get the load, because the training run does not compile the ciphers.
+    /// The nodes without keys get most of the load, because the training run does not compile the ciphers.
     private void runIn(Path home) throws IOException, StartRefused, InterruptedException {
         startNodes(home);
         TrainingLoad load = new TrainingLoad(folders);
@@ -114,7 +114,11 @@ public final class TrainCommand implements Callable<Integer> {
                     JoinTerms.USUAL, false, joining.top(Machine.real().user(), LogFormat::tell));
         }
         nodes.add(start(second));
-        new TrainingLoad(List.of(first.folder(), second.folder())).saveMediumFile();
+        TrainingLoad load = new TrainingLoad(List.of(first.folder(), second.folder()));
+        for (int edit = 0; edit < edits / 4; edit++) {
+            load.edit(edit);
+        }
+        load.saveMediumFile();
         try (ApiServer api = ApiServer.start(new Address("127.0.0.1", 0), null, founder);
                 ApiServer _ = ApiServer.start(second.http(), null, nodes.getLast())) {
             founder.announceApi(api.address());
