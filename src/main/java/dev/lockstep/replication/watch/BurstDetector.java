@@ -1,6 +1,7 @@
 package dev.lockstep.replication.watch;
 
 import java.util.List;
+import java.util.OptionalLong;
 
 /// Detects bursts of inotify events, and batches them by pausing between two reads. Without the pauses, every
 /// event would wake the reader thread and the control loop, and the events of one file would arrive separately.
@@ -19,8 +20,15 @@ final class BurstDetector {
     /// The pause while the node itself is writing many files to the folder. Their events need no prompt answer.
     static final long PLACING_PAUSE_NANOS = 20_000_000;
 
+    /// The node writes bulk work in slices, between which it receives commits. Its burst outlasts gaps of this length.
+    private static final long PLACING_GAP_NANOS = 250_000_000;
+
     private int events;
     private int placings;
+
+    /// Until this time, the node's own events belong to a burst, however few they are.
+    private OptionalLong placingUntilNanos = OptionalLong.empty();
+
     private int deletions;
     private long resumedNanos;
 
@@ -35,14 +43,23 @@ final class BurstDetector {
         deletions = hints.stream().allMatch(BurstDetector::isDeletion)
                 ? hints.size() + (gapNanos < DELETING_PAUSE_NANOS / 2 ? Math.min(deletions, EVENTS) : 0)
                 : 0;
-        placings = own == 0 ? 0 : own + (gapNanos < PAUSE_NANOS ? Math.min(placings, EVENTS) : 0);
-        if (placings >= EVENTS) {
+        if (isPlacing(own, gapNanos, nowNanos)) {
             return PLACING_PAUSE_NANOS;
         }
         if (deletions >= EVENTS && !hints.isEmpty()) {
             return DELETING_PAUSE_NANOS;
         }
         return events >= EVENTS ? PAUSE_NANOS : 0;
+    }
+
+    private boolean isPlacing(int own, long gapNanos, long nowNanos) {
+        placings = own == 0 ? 0 : own + (gapNanos < PAUSE_NANOS ? Math.min(placings, EVENTS) : 0);
+        boolean isInBurst = placingUntilNanos.isPresent() && placingUntilNanos.getAsLong() - nowNanos > 0;
+        if (placings >= EVENTS || (isInBurst && own >= EVENTS / 4)) {
+            placingUntilNanos = OptionalLong.of(nowNanos + PLACING_GAP_NANOS);
+            return true;
+        }
+        return isInBurst && own > 0;
     }
 
     /// Records that the pause has ended and the next read begins.

@@ -49,6 +49,14 @@ final class BurstTest {
         assertThat(pauseAfter(1, Cause.CLOSED, 3 * MILLISECOND)).isZero();
     }
 
+    @Test
+    void burstOfOwnWritesOutlastsTheGapBetweenTwoSlices() {
+        long _ = bursts.pauseNanos(BurstDetector.EVENTS, BurstDetector.EVENTS, List.of(), 0);
+
+        assertThat(bursts.pauseNanos(1, 1, List.of(), 100 * MILLISECOND)).isEqualTo(BurstDetector.PLACING_PAUSE_NANOS);
+        assertThat(bursts.pauseNanos(1, 1, List.of(), 300 * MILLISECOND)).isZero();
+    }
+
     private long pauseAfter(int reads, Cause cause, long gapNanos) {
         long pauseNanos = 0;
         for (int i = 0; i < reads; i++) {
