@@ -14,7 +14,6 @@ import dev.lockstep.replication.scan.observed.DeletionGuard;
 import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.Subtree;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -151,13 +150,10 @@ final class LocalBarriers implements TurnTaker {
         }
         arriving.removeIf(one -> one.arrived.isDone() || hasArrived(one, handledIndex));
         scanWaits.removeIf(one -> one.scanned().isDone()
-                || (scans.oldestSequence(one.subtree()) > one.sequence()
+                || (scans.hasScanned(one.subtree(), one.sequence())
                         && one.scanned().complete(null)));
         waiting.removeIf(barrier -> barrier.passed.isDone());
-        if (waiting.isEmpty()) {
-            return;
-        }
-        Map<Subtree, Long> oldest = new HashMap<>();
+
         waiting.removeIf(barrier -> {
             if (barrier.invalidations != invalidations()) {
                 barrier.invalidations = invalidations();
@@ -165,7 +161,7 @@ final class LocalBarriers implements TurnTaker {
             }
             if (barrier.differing == null
                     && (observation.areAllListed() || guard.haltReason() != null)
-                    && oldest.computeIfAbsent(barrier.subtree, scans::oldestSequence) > barrier.sequence) {
+                    && scans.hasScanned(barrier.subtree, barrier.sequence)) {
                 barrier.differing = files.awaited(barrier.subtree);
             }
             if (barrier.differing != null) {

@@ -137,7 +137,7 @@ final class PathStates {
                 .toList();
         boolean isUnscanned = scans.isFindingMore() || scans.size() > unscanned.size();
         boolean isUnsure = paths.size() == EXAMINED_MAX
-                || (isUnscanned && scans.oldestSequence(subtree) < Long.MAX_VALUE)
+                || (isUnscanned && !scans.hasScanned(subtree, scans.lastSequence()))
                 || !trees.observation().areAllListed()
                 || !trees.backlog().isComplete()
                 || !trees.incoming().deferred().isEmpty();

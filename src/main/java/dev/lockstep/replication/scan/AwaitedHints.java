@@ -4,7 +4,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.scan.observed.Subtree;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.ToLongFunction;
+import java.util.function.BiPredicate;
 
 /// Tracks which change hints (reports from the file watcher) a `sync` barrier is waiting for. A barrier is a
 /// request, such as `lockstep sync`, that waits for all earlier changes. A file with an awaited hint is read even
@@ -16,17 +16,19 @@ final class AwaitedHints {
     /// Records that a `sync` barrier is waiting for all change hints in the subtree up to `sequence`. Also
     /// forgets each subtree in which all awaited hints have been processed.
     ///
-    /// @param oldest returns the sequence number of the oldest unhandled hint in a subtree
-    void add(Subtree subtree, long sequence, ToLongFunction<Subtree> oldest) {
+    /// @param isScanned tells whether the hints in a subtree have been processed up to a sequence number
+    void add(Subtree subtree, long sequence, BiPredicate<Subtree, Long> isScanned) {
         last.remove(subtree);
-        last.entrySet().removeIf(one -> oldest.applyAsLong(one.getKey()) > one.getValue());
+        last.entrySet().removeIf(one -> isScanned.test(one.getKey(), one.getValue()));
         last.put(subtree, sequence);
     }
 
     boolean contains(RelativePath path, long sequence) {
-        return !last.isEmpty()
-                && last.entrySet().stream()
-                        .anyMatch(one ->
-                                sequence <= one.getValue() && one.getKey().contains(path));
+        for (Map.Entry<Subtree, Long> one : last.entrySet()) {
+            if (sequence <= one.getValue() && one.getKey().contains(path)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

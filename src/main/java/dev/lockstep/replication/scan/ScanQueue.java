@@ -217,18 +217,19 @@ final class ScanQueue {
         }
     }
 
-    /// Returns a lower bound of the sequence numbers in the subtree, or [Long#MAX_VALUE] if it has no queued file.
-    long oldestSequence(Subtree subtree, boolean areBlockedCounted) {
-        long oldest = onHeap().filter(file -> subtree.contains(file.path()))
-                .mapToLong(Queued::sequence)
-                .min()
-                .orElse(Long.MAX_VALUE);
-        for (SpilledFiles files : areBlockedCounted ? List.of(spilled, blocked) : List.of(spilled)) {
-            oldest = Math.min(oldest, files.oldestSequence(subtree.top()));
-            for (RelativePath at = subtree.top(); !at.isRoot(); at = at.parent()) {
-                Queued file = files.get(at);
-                oldest = file == null ? oldest : Math.min(oldest, file.sequence());
-            }
+    /// Returns whether a queued file in the subtree may have a hint up to `sequence`. Such a file is usually at the
+    /// head of the queue, so a barrier that waits for a long queue does not search it.
+    boolean hasAnyUpTo(Subtree subtree, long sequence, boolean areBlockedCounted) {
+        return onHeap().anyMatch(file -> file.sequence() <= sequence && subtree.contains(file.path()))
+                || oldestSequence(spilled, subtree) <= sequence
+                || (areBlockedCounted && oldestSequence(blocked, subtree) <= sequence);
+    }
+
+    private static long oldestSequence(SpilledFiles files, Subtree subtree) {
+        long oldest = files.oldestSequence(subtree.top());
+        for (RelativePath at = subtree.top(); !at.isRoot(); at = at.parent()) {
+            Queued file = files.get(at);
+            oldest = file == null ? oldest : Math.min(oldest, file.sequence());
         }
         return oldest;
     }

@@ -423,7 +423,7 @@ public final class Scans {
         kinds().live().demand(subtree.top());
         kinds().live().takeDue(this::reread);
         ignored.takeDue(this::subtree);
-        awaited.add(subtree, lastSequence, this::oldestSequence);
+        awaited.add(subtree, lastSequence, this::hasScanned);
         dirty.allNow(subtree, clock.getAsLong());
     }
 
@@ -862,16 +862,14 @@ public final class Scans {
         return lastSequence;
     }
 
-    /// Returns the sequence number of the oldest unprocessed change hint in the subtree, or [Long#MAX_VALUE] if
-    /// there is none.
-    public long oldestSequence(Subtree subtree) {
+    /// Returns whether all change hints in the subtree up to `sequence` have been processed.
+    public boolean hasScanned(Subtree subtree, long sequence) {
         // While all changes are halted, a barrier reports the halt instead of waiting for them.
-        long queued = Math.min(
-                attributes.oldestSequence(subtree),
-                order.queue().oldestSequence(subtree, !folder.guard().isHaltedForAge()));
-        return Math.min(
-                Math.min(queued, largeReads.oldestSequence(subtree)),
-                Math.min(dirty.oldestSequence(subtree), walk.oldestSequence(subtree)));
+        return !order.queue().hasAnyUpTo(subtree, sequence, !folder.guard().isHaltedForAge())
+                && attributes.oldestSequence(subtree) > sequence
+                && largeReads.oldestSequence(subtree) > sequence
+                && dirty.oldestSequence(subtree) > sequence
+                && walk.oldestSequence(subtree) > sequence;
     }
 
     public int size() {

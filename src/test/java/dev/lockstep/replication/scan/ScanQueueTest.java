@@ -54,8 +54,8 @@ final class ScanQueueTest {
             } else {
                 assertThat(queue.first(top))
                         .isLessThanOrEqualTo(below.getFirst().closing());
-                assertThat(queue.oldestSequence(new Subtree(top), true))
-                        .isLessThanOrEqualTo(below.getFirst().sequence());
+                assertThat(queue.hasAnyUpTo(new Subtree(top), below.getFirst().sequence(), true))
+                        .isTrue();
             }
             assertThat(queue.onHeap()
                             .mapToInt(
