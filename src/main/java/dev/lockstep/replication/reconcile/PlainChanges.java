@@ -54,8 +54,7 @@ public final class PlainChanges {
                 : Optional.empty();
     }
 
-    /// Returns the proposal for a local change, or empty if the change is not plain. A deletion is never plain,
-    /// because only a plan can tell it from a rename.
+    /// Returns the proposal for a new or changed item, or empty if the change is not plain.
     public Optional<Step.ProposedChange> proposalFor(Catalog.View catalog, Item item) {
         if (!item.isRead() || item.isOpen() || !item.kind().isContentInFile()) {
             return Optional.empty();
@@ -63,7 +62,7 @@ public final class PlainChanges {
         Trees trees = trees(catalog);
         IndexRecord record = folder.index().record(item.inode());
         if (record == null) {
-            return isNewFile(trees, item) ? Optional.of(new ProposedChanges(trees).creation(item)) : Optional.empty();
+            return isNew(trees, item) ? Optional.of(new ProposedChanges(trees).creation(item)) : Optional.empty();
         }
         if (!isOnlyChangedHere(trees, record, item)) {
             return Optional.empty();
@@ -74,6 +73,19 @@ public final class PlainChanges {
         return item.attributes().equals(record.attributes())
                 ? Optional.empty()
                 : Optional.of(ProposedChanges.attributes(record, item));
+    }
+
+    /// Returns the proposal for a missing file, or empty if its deletion is not plain. Only a complete scan tells a
+    /// deletion from a rename. A directory, and the files that went with it, are left to a plan.
+    public Optional<Step.ProposedChange> deletionOf(Catalog.View catalog, IndexRecord record) {
+        Trees trees = trees(catalog);
+        boolean isPlain = folder.disk().isComplete()
+                && record.content() instanceof Content.File
+                && folder.disk().at(record.diskName()) == null
+                && !folder.undecided().contains(record.diskName())
+                && folder.index().of(record.id()).size() == 1
+                && recordedEntry(trees, record) != null;
+        return isPlain ? Optional.of(new ProposedChanges(trees).deletion(record)) : Optional.empty();
     }
 
     /// Returns the steps that turn each of the files into an edit if it is new and was saved over a replicated
@@ -93,8 +105,8 @@ public final class PlainChanges {
                 catalog, new HashMap<>(), folder.index(), folder.disk(), folder.undecided(), folder.generated());
     }
 
-    private boolean isNewFile(Trees trees, Item item) {
-        return item.content() instanceof Content.File
+    private boolean isNew(Trees trees, Item item) {
+        return !(item.content() instanceof Content.Symlink)
                 && item.inode().name() == 0
                 && !folder.undecided().contains(item.inode())
                 && isUnused(trees, item.diskName())
@@ -103,13 +115,16 @@ public final class PlainChanges {
 
     /// Returns whether the file has kept its name, and the catalog has no change that the folder index lacks.
     private boolean isOnlyChangedHere(Trees trees, IndexRecord record, Item item) {
-        boolean isInPlace = item.diskName().equals(record.diskName())
-                && !(item.content() instanceof Content.Symlink)
-                && isAtRest(trees, record);
-        Entry entry = isInPlace ? trees.entry(record.id()) : null;
+        boolean isInPlace = item.diskName().equals(record.diskName()) && !(item.content() instanceof Content.Symlink);
+        Entry entry = isInPlace ? recordedEntry(trees, record) : null;
         return entry != null
-                && UpToDate.isRecorded(record, entry, folder.index()::main)
                 && folder.kinds().merge(trees.catalog(), record, item, entry).equals(new KindMerge.Merge.From(record));
+    }
+
+    /// Returns the file's entry, if the file is at rest and the folder index has all changes of the entry.
+    private @Nullable Entry recordedEntry(Trees trees, IndexRecord record) {
+        Entry entry = isAtRest(trees, record) ? trees.entry(record.id()) : null;
+        return entry != null && UpToDate.isRecorded(record, entry, folder.index()::main) ? entry : null;
     }
 
     private boolean isFree(Trees trees, DiskName name) {

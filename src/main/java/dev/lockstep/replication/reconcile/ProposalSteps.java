@@ -312,7 +312,7 @@ final class ProposalSteps {
     /// still has those directories at the same paths. If another node moves one of the directories at the same
     /// time, that directory therefore keeps all its files.
     private Step.ProposedChange deletion(IndexRecord record) {
-        Change delete = new Change.Delete(record.id(), record.revision(), trees.entryPath(record.diskName()));
+        Step.ProposedChange plain = proposed.deletion(record);
         // A condition can list only a limited number of directories, so the outermost ones are used.
         List<Change.Expected> directories = conditions.computeIfAbsent(
                 record.diskName().directory(),
@@ -321,8 +321,9 @@ final class ProposalSteps {
                                 trees.entryPath(one.diskName()), Optional.of(one.id()), one.revision()))
                         .limit(Change.Conditional.CHANGES_MAX)
                         .collect(Collectors.toUnmodifiableList()));
-        return new Step.ProposedChange(
-                directories.isEmpty() ? delete : new Change.Conditional(directories, List.of(delete)), List.of(record));
+        return directories.isEmpty()
+                ? plain
+                : new Step.ProposedChange(new Change.Conditional(directories, List.of(plain.change())), plain.agreed());
     }
 
     /// Returns the index records of the file's ancestor directories that are missing on disk, outermost first.

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Builds the proposed change for one file that a user has created or edited. Plans and runs both use this class.
+/// Builds the proposed change for one file that a user has created, edited or deleted. Plans and runs both use this
+/// class.
 final class ProposedChanges {
     private final Trees trees;
 
@@ -53,6 +54,12 @@ final class ProposedChanges {
         Change change = Change.SetAttributes.between(record.id(), record.attributes(), item.attributes());
         IndexRecord agreed = record.at(item.diskName()).with(item.attributes()).seen(item.stamp(), item.isSettled());
         return new Step.ProposedChange(change, List.of(agreed));
+    }
+
+    /// Returns the deletion of an entry whose directory still exists.
+    Step.ProposedChange deletion(IndexRecord record) {
+        return new Step.ProposedChange(
+                new Change.Delete(record.id(), record.revision(), trees.entryPath(record.diskName())), List.of(record));
     }
 
     /// @param compared the marks that result from a comparison with the base

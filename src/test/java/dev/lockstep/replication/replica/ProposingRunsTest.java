@@ -28,7 +28,8 @@ final class ProposingRunsTest {
     /// The calls by which a plan decides to propose a file.
     private static final List<String> PLANNED = List.of(
             "dev.lockstep.replication.reconcile.Reconciler::lackingAt",
-            "dev.lockstep.replication.reconcile.ProposalSteps::change");
+            "dev.lockstep.replication.reconcile.ProposalSteps::change",
+            "dev.lockstep.replication.reconcile.ProposalSteps::delete");
 
     private SoloFolder solo;
     private Path recorded;
@@ -77,6 +78,42 @@ final class ProposingRunsTest {
 
         assertThat(solo.entry("replaced").id()).isEqualTo(before);
         assertThat(solo.entry("replaced").content()).isEqualTo(SoloFolder.file("saved over"));
+    }
+
+    @Test
+    void deletedFilesBecomeOneProposalWithoutAPlan() throws IOException {
+        int proposals = solo.proposals();
+        for (String name : List.of("edited", "replaced")) {
+            Files.delete(solo.folder.resolve(name));
+            hint(name, Hint.Cause.DELETED);
+        }
+
+        assertThat(plannedChanges()).isZero();
+        assertThat(solo.proposals()).isEqualTo(proposals + 1);
+        assertThat(solo.catalog.<Long>read(view -> view.entries())).isEqualTo(1);
+    }
+
+    @Test
+    void deletionOfAFileThatAnotherNodeHasEditedLoses() throws IOException {
+        Files.delete(solo.folder.resolve("edited"));
+        hint("edited", Hint.Cause.DELETED);
+        solo.peerEdits("edited", "their version");
+
+        assertThat(plannedChanges()).isPositive();
+        assertThat(solo.files()).containsEntry("edited", "their version");
+    }
+
+    @Test
+    void newDirectoriesOfBulkWorkNeedNoPlan() throws IOException {
+        List<String> paths = PeerFiles.paths("site", 2000, 20);
+        for (String path : paths) {
+            Files.createDirectories(solo.folder.resolve(path).getParent());
+            Files.writeString(solo.folder.resolve(path), path);
+        }
+        solo.replica().hint(new Hint.DirtySubtree(RelativePath.of("site")));
+
+        assertThat(plannedChanges()).isLessThan(paths.size() / 10);
+        assertThat(paths).allMatch(path -> solo.entry(path).content().equals(SoloFolder.file(path)));
     }
 
     @Test

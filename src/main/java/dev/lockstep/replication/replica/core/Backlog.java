@@ -152,7 +152,8 @@ public final class Backlog {
             IndexRecord record = index.record(file.inode());
             EntryId id = record == null ? file.id() : record.id();
             Entry entry = commit.entries().get(id);
-            boolean isSettled = !file.content().isDirectory()
+            boolean isNew = file.id().equals(EntryId.ROOT) && record != null;
+            boolean isSettled = (!file.content().isDirectory() || isNew)
                     && commit.touched().contains(id)
                     && !observation.isDiffering(file.inode())
                     && !outgoing.contains(file.inode())
@@ -347,7 +348,14 @@ public final class Backlog {
             queue.releaseSlice();
         }
         postponeMissing();
-        if (hasCapacity && hasMissed()) {
+        if (hasCapacity) {
+            resumeMissing();
+        }
+    }
+
+    /// Has the next slice of the postponed missing files compared, if their deletions can be proposed now.
+    public void resumeMissing() {
+        if (hasMissed()) {
             outgoing.resumeMissing(Math.max(1, windowMax / 8));
         }
     }

@@ -101,11 +101,13 @@ public final class PlacingRuns implements TurnTaker {
         int queued = queue.size();
         PlainChanges plain = new PlainChanges(folder.get());
         HeldPredecessors earlier = new HeldPredecessors(backlog.incoming(), held, slice, begunNanos);
-        for (List<QueuedChange> rest = slice; !rest.isEmpty(); ) {
+        // Each commit discards what is known about ordered directories, so all paths are checked at once.
+        List<QueuedChange> rest = slice.stream()
+                .takeWhile(change -> !isInOrderedDirectory(change))
+                .toList();
+        while (!rest.isEmpty()) {
             List<QueuedChange> candidates = rest;
-            List<PlainChange> run = isInOrderedDirectory(rest.getFirst())
-                    ? List.of()
-                    : trees.catalog().read(view -> firstRun(candidates, view, plain, earlier));
+            List<PlainChange> run = trees.catalog().read(view -> firstRun(candidates, view, plain, earlier));
             rest = !run.isEmpty() && place(run, begunNanos + SLICE_NANOS_MAX)
                     ? rest.subList(run.size(), rest.size())
                     : List.of();

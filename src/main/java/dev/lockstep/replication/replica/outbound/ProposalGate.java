@@ -200,7 +200,7 @@ public final class ProposalGate implements TurnTaker {
 
     /// Proposes a plain change that no earlier change holds back.
     ///
-    /// @param file empty for a change of attributes
+    /// @param file empty unless the change is a saved file
     void propose(Step.ProposedChange plain, PendingChange<Inode> facts, Optional<ClosedFile> file) {
         queue(List.of(plain), file.stream().toList(), List.of(facts));
     }

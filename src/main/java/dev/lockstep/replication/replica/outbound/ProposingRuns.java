@@ -1,5 +1,6 @@
 package dev.lockstep.replication.replica.outbound;
 
+import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.DiskName;
@@ -31,16 +32,19 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Proposes plain local changes without a plan. Only the control loop uses this class.
 ///
-/// Changes of attributes come first, because they wait for nothing. Saved files follow in the order of their events, up
-/// to the first one that is not plain or not ready. That order is stricter than the ordering rules, so they are not
-/// asked. Everything else is left to the next plan.
+/// Changes of attributes and the new directories of bulk work come first, because they wait for nothing. Saved files
+/// follow in the order of their events, up to the first one that is not plain or not ready. Deleted files follow
+/// once no other change is waiting. That order is stricter than the ordering rules, so they are not asked.
+/// Everything else is left to the next plan.
 public final class ProposingRuns {
     private final FolderTrees trees;
     private final Observation observation;
@@ -51,6 +55,17 @@ public final class ProposingRuns {
     private final ProposedContents contents;
     private final Supplier<Reconciler.Folder> folder;
     private final Consumer<Step.Rebase> rebase;
+    private final BooleanSupplier isFull;
+
+    /// The flush of the inotify queue that follows the scans up to [Observation#changes] `drainedChanges`.
+    private long drain;
+
+    private long drainedChanges = -1;
+
+    /// The changes that have no position in the order of saved files.
+    ///
+    /// @param touched the entries with new attributes, and the new directories
+    private record Unpositioned(List<Item> touched, List<IndexRecord> deleted) {}
 
     /// @param rebase writes the index record of a file that was saved over another one
     public ProposingRuns(
@@ -69,13 +84,18 @@ public final class ProposingRuns {
         this.contents = proposals.contents();
         this.folder = folder;
         this.rebase = rebase;
+        this.isFull = proposals::isFull;
     }
 
     /// Proposes the changes that are plain and ready.
     ///
-    /// @return whether bulk work is waiting for a copy or for events, and no other file could pass it. A plan would
+    /// @return whether bulk work is waiting for a copy, a directory or events, and no other file could pass it. A
+    /// plan would
     ///     then only hold the files back
     public boolean advance(long nowNanos) {
+        if (outgoing.toCompare().isEmpty() && !isFull.getAsBoolean()) {
+            trees.backlog().resumeMissing();
+        }
         if ((outgoing.toCompare().isEmpty() && outgoing.parked().isEmpty())
                 // New directories that are still to be listed may contain earlier files.
                 || scans.isFindingMore()
@@ -91,42 +111,58 @@ public final class ProposingRuns {
         trees.index().write();
         List<ClosedFile> saved = order.waiting(outgoing.parked());
         saved.sort(Comparator.comparing(ClosedFile::closing));
-        Optional<List<Item>> touched = withoutPosition(saved);
-        return touched.isPresent()
-                && proposeAttributes(touched.get(), plain, nowNanos)
-                && proposeFiles(saved, plain, nowNanos);
+        Unpositioned others = unpositioned(saved);
+        if (others == null) {
+            return false;
+        }
+        if (others.deleted().isEmpty() && !trees.backlog().hasMissed()) {
+            return proposeTouched(others.touched(), plain, nowNanos) && proposeFiles(saved, plain, nowNanos);
+        }
+        // A deletion that is not plain waits until no proposal is pending, which might never happen beside runs.
+        if (saved.isEmpty() && others.touched().isEmpty()) {
+            proposeDeletions(others.deleted(), plain, nowNanos);
+        }
+        return false;
     }
 
-    /// Returns the changed entries besides the saved files, if they can all be changes of attributes. Files that
-    /// are open for writing are left out, because nothing waits for them.
-    private Optional<List<Item>> withoutPosition(List<ClosedFile> saved) {
-        if (trees.backlog().hasMissed()) {
-            return Optional.empty();
-        }
+    /// Returns the changed entries besides the saved files, or null if one of them needs a plan. Files that are open
+    /// for writing are left out, because nothing waits for them.
+    private @Nullable Unpositioned unpositioned(List<ClosedFile> saved) {
         Set<Inode> known = saved.stream().map(file -> file.item().inode()).collect(Collectors.toSet());
-        List<Item> touched = new ArrayList<>();
+        Unpositioned others = new Unpositioned(new ArrayList<>(), new ArrayList<>());
         for (Inode file : Stream.concat(outgoing.toCompare().stream(), outgoing.parked().stream())
                 .toList()) {
             Item item = observation.item(file);
             IndexRecord record = trees.index().record(file);
-            // A rename or deletion waits until no proposal is pending, which might never happen beside runs.
-            if (record != null
-                    && (item == null
-                            ? observation.isComplete()
-                            : !item.diskName().equals(record.diskName()))) {
-                return Optional.empty();
-            }
-            if (item == null || known.contains(file) || !observation.isDiffering(file) || isOpen(item)) {
-                continue;
-            }
-            if (record == null || !item.isRead() || !item.content().equals(record.content())) {
-                return Optional.empty();
-            }
-            if (!item.attributes().equals(record.attributes())) {
-                touched.add(item);
+            if (item == null) {
+                if (record != null && observation.isComplete()) {
+                    others.deleted().add(record);
+                }
+            } else if (record != null && !item.diskName().equals(record.diskName())) {
+                return null;
+            } else if (!known.contains(file) && observation.isDiffering(file) && !isOpen(item)) {
+                if (record == null ? !isDirectoryOfBulkWork(item) : !item.isRead() || !item.hasContentOf(record)) {
+                    return null;
+                }
+                if (record == null ? !lacksDirectory(item) : !item.attributes().equals(record.attributes())) {
+                    others.touched().add(item);
+                }
             }
         }
-        return Optional.of(touched);
+        return others;
+    }
+
+    /// The files of a new directory wait for its commit. A plan saves that round trip for a small tree, by
+    /// proposing it as a whole.
+    private boolean isDirectoryOfBulkWork(Item item) {
+        return item.content().isDirectory()
+                && scans.size() + observation.items() >= observation.bounds().sliceMax();
+    }
+
+    /// Returns whether the item is in a new directory that is not committed yet.
+    private boolean lacksDirectory(Item item) {
+        Inode directory = item.diskName().directory();
+        return !directory.equals(Inode.ROOT) && trees.index().record(directory) == null;
     }
 
     private boolean isOpen(Item item) {
@@ -139,21 +175,51 @@ public final class ProposingRuns {
     }
 
     /// Returns whether all the changes were proposed.
-    private boolean proposeAttributes(List<Item> touched, PlainChanges plain, long nowNanos) {
+    private boolean proposeTouched(List<Item> touched, PlainChanges plain, long nowNanos) {
         List<Step.ProposedChange> changes = gate.unobstructed(trees.catalog()
                 .walk(view -> touched.stream()
                         .filter(item -> isUnordered(pathOf(item.diskName())))
                         .flatMap(item -> plain.proposalFor(view, item).stream())
                         .toList()));
-        Span span = new Span(Optional.empty(), Completion.EARLIEST, Completion.EARLIEST, nowNanos, nowNanos, false);
-        for (Step.ProposedChange change : changes) {
-            IndexRecord file = change.agreed().getFirst();
-            gate.propose(
-                    change,
-                    facts(file.inode(), ChangeKind.OTHER, pathOf(file.diskName()), span, Pace.USUAL),
-                    Optional.empty());
-        }
+        changes.forEach(change -> proposeUnpositioned(change, nowNanos));
         return changes.size() == touched.size();
+    }
+
+    /// Proposes the deletions if all of them are plain, and no earlier change can be waiting or undetected.
+    private void proposeDeletions(List<IndexRecord> deleted, PlainChanges plain, long nowNanos) {
+        if (deleted.isEmpty() || !order.names().directories().isEmpty()) {
+            return;
+        }
+        List<Step.ProposedChange> changes = trees.catalog()
+                .walk(view -> deleted.stream()
+                        .map(record ->
+                                plain.deletionOf(view, record).filter(_ -> isUnordered(pathOf(record.diskName()))))
+                        .takeWhile(Optional::isPresent)
+                        .map(Optional::orElseThrow)
+                        .toList());
+        if (changes.size() == deleted.size()
+                && outgoing.held().allMatch(held -> held.change().kind() == ChangeKind.DELETION)
+                && areEventsDrained()) {
+            gate.unobstructed(changes).forEach(change -> proposeUnpositioned(change, nowNanos));
+        }
+    }
+
+    /// Returns whether the events of all scanned changes have arrived, and with them those of all earlier changes.
+    private boolean areEventsDrained() {
+        if (drainedChanges != observation.changes()) {
+            drainedChanges = observation.changes();
+            drain = order.drainSoon();
+        }
+        return order.isDrained(drain);
+    }
+
+    private void proposeUnpositioned(Step.ProposedChange change, long nowNanos) {
+        IndexRecord file = change.agreed().getFirst();
+        ChangeKind kind = Lineup.isDeletion(change)
+                ? ChangeKind.DELETION
+                : change.change() instanceof Change.Put ? ChangeKind.NEW_DIRECTORY : ChangeKind.OTHER;
+        Span span = new Span(Optional.empty(), Completion.EARLIEST, Completion.EARLIEST, nowNanos, nowNanos, false);
+        gate.propose(change, facts(file.inode(), kind, pathOf(file.diskName()), span, Pace.USUAL), Optional.empty());
     }
 
     private RelativePath pathOf(DiskName observed) {
@@ -164,7 +230,7 @@ public final class ProposingRuns {
     private boolean proposeFiles(List<ClosedFile> saved, PlainChanges plain, long nowNanos) {
         UnscannedFiles unscanned = order.unscanned();
         List<ClosedFile> ready = saved.stream()
-                .takeWhile(file -> isConfirmed(file, unscanned) && !lacksCopy(file))
+                .takeWhile(file -> isConfirmed(file, unscanned) && !lacksCopy(file) && !lacksDirectory(file.item()))
                 .toList();
         List<Step.ProposedChange> changes = proposals(ready, plain);
         int count = 0;
@@ -225,7 +291,8 @@ public final class ProposingRuns {
         List<ClosedFile> large = waiting.stream()
                 .filter(file -> file.item().content() instanceof Content.File content
                         && contents.lacksCopy(content)
-                        && contents.copies().obstacle(content).isEmpty())
+                        && contents.copies().obstacle(content).isEmpty()
+                        && !lacksDirectory(file.item()))
                 .toList();
         List<Step.ProposedChange> changes = proposals(large, plain);
         changes.forEach(contents::ensureCopied);
