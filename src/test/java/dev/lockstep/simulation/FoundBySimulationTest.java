@@ -1648,6 +1648,23 @@ final class FoundBySimulationTest {
                 .isEmpty();
     }
 
+    /// The window deferred the missing directories of its files again before a plan had seen them, without end.
+    @Test
+    void directoriesThatAreLoadedAheadReachAPlan() {
+        ScriptWriter.Options options = Soak.OPTIONS.withPowerLosses(true);
+        for (Script script : List.of(
+                ScriptWriter.withTrees(891619, options),
+                ScriptWriter.withTrees(890419, options).withoutRuns())) {
+            assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
+        }
+    }
+
+    @Test
+    void fileArrivesAfterALongSeriesOfWriteErrors() {
+        assertThat(Simulation.run(Soak.withAnyOptions(872225), snapshots, null).violations())
+                .isEmpty();
+    }
+
     /// An edit in an ordered directory went ahead of the file that had replaced its data, and a deleted directory
     /// whose name another entry had used was never missed.
     @ParameterizedTest

@@ -16,6 +16,7 @@ import dev.lockstep.cluster.catalog.records.CommandCodec;
 import dev.lockstep.cluster.catalog.records.JournalLine;
 import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.cluster.members.JoinTerms.Duty;
+import dev.lockstep.disk.content.space.RefusedContents;
 import dev.lockstep.replication.replica.FolderReplica;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -274,7 +275,7 @@ final class Simulation {
         }
         goOnUntil(time.nowNanos() + Duration.ofMillis(500).toNanos());
         endAllFaults();
-        awaitIdle();
+        awaitIdle(script);
         upgrade.judge();
         if (violations.isEmpty() && databases != null) {
             new Oracle(this).judgeNodes();
@@ -319,13 +320,17 @@ final class Simulation {
         }
     }
 
-    private void awaitIdle() {
+    private void awaitIdle(Script script) {
         long limitNanos = time.nowNanos() + STILL_WITHIN.toNanos();
         long stillSinceNanos = time.nowNanos();
         // Wait an extra minute in two cases. A node without file leases watches replaced files for a minute. In a
         // run with administrators' commands, the cleanup of unused files in `staged/` takes about as long.
         Duration stillFor =
                 setting.hasLeases() && operators == null && databases == null ? STILL_FOR : STILL_FOR.plusMinutes(1);
+        if (script.has(Script.Happening.WritesFail.class)) {
+            // After a series of failed writes, a node pauses this long before its next attempt.
+            stillFor = stillFor.plus(RefusedContents.PAUSE_MAX);
+        }
         long size = log.size();
         int placed = ledger.placed().size();
         while (time.nowNanos() - stillSinceNanos < stillFor.toNanos() && violations.isEmpty()) {

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// Delays retries with exponential backoff after a downloaded file could not be written to disk. Without the
 /// delay, the same data would be transferred over the network again and again. Thread-safe.
 public final class RefusedContents {
+    public static final Duration PAUSE_MAX = Duration.ofMinutes(2);
+
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration PAUSE_MAX = Duration.ofMinutes(2);
     private static final int GROWTH = 4;
     /// The maximum number of remembered failures. Beyond this number, the oldest failure is forgotten.
     private static final int CONTENTS_MAX = 16_384;

@@ -296,6 +296,11 @@ public final class Backlog {
         }
     }
 
+    /// Returns whether [#loadDirectory] has loaded the entry since the window was last filled.
+    public boolean isLoadedAhead(EntryId id) {
+        return loadedDirectories.contains(id);
+    }
+
     /// Makes the next plan include up to `limit` more deferred entries.
     ///
     /// @param isNewPass whether to start again at the earliest deferred entry

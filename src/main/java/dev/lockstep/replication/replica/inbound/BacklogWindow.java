@@ -150,7 +150,10 @@ public final class BacklogWindow implements TurnTaker {
         if (size() <= entriesMax + (deferred.isEmpty() ? 0 : entriesMax / 8)) {
             return;
         }
-        List<Position> entries = deferrable();
+        // A directory that was loaded ahead of its turn is among the latest entries, but no plan may have seen it yet.
+        List<Position> entries = deferrable().stream()
+                .filter(one -> !backlog.isLoadedAhead(one.id()))
+                .toList();
         Map<EntryId, Optional<RelativePath>> directories = new HashMap<>();
         for (Position position : entries.subList(Math.min(entries.size(), entriesMax), entries.size())) {
             EntryId id = position.id();
