@@ -8,6 +8,7 @@ import dev.lockstep.disk.linux.NativeCalls;
 import dev.lockstep.disk.linux.Scratch;
 import dev.lockstep.disk.linux.SystemCall;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -73,8 +74,8 @@ public final class DirectoryHandle implements AutoCloseable {
 
     /// Decodes the records of getdents64(2). Each record has the inode (8 bytes), the offset (8), the record
     /// length (2), the file type (1) and the zero-terminated name.
-    private static void decode(ByteBuffer records, List<DirectoryItem> items) {
-        byte[] all = records.array();
+    private static void decode(byte[] all, List<DirectoryItem> items) {
+        ByteBuffer records = ByteBuffer.wrap(all).order(ByteOrder.nativeOrder());
         for (int at = 0; at < all.length; at += records.getChar(at + 16)) {
             int end = at + NAME_OFFSET;
             while (all[end] != 0) {

@@ -10,6 +10,7 @@ import dev.lockstep.disk.linux.SystemCall;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -190,8 +191,8 @@ public final class Inotify implements AutoCloseable {
         return (struct.get(ValueLayout.JAVA_SHORT, 22) & POLL_PRIORITY) != 0;
     }
 
-    private static List<Event> decode(ByteBuffer fields) {
-        byte[] all = fields.array();
+    private static List<Event> decode(byte[] all) {
+ByteBuffer fields = ByteBuffer.wrap(all).order(ByteOrder.nativeOrder());
         List<Event> decoded = new ArrayList<>();
         for (int at = 0, next; at < all.length; at = next) {
             int start = at + EVENT_BYTES;

@@ -7,7 +7,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,10 +51,10 @@ public final class Scratch {
 
     /// Copies the first bytes of [#io] to the heap. That is much faster than a checked access to native memory for
     /// each byte of a name.
-    public ByteBuffer copyOfIo(long bytes) {
+    public byte[] copyOfIo(long bytes) {
         byte[] copy = new byte[Math.toIntExact(bytes)];
         MemorySegment.copy(io(), ValueLayout.JAVA_BYTE, 0, copy, 0, copy.length);
-        return ByteBuffer.wrap(copy).order(ByteOrder.nativeOrder());
+        return copy;
     }
 
     /// Writes `names[from..to)` as a zero-terminated path, or `.` if the range is empty.
