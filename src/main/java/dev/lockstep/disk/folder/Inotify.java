@@ -192,7 +192,7 @@ public final class Inotify implements AutoCloseable {
     }
 
     private static List<Event> decode(byte[] all) {
-ByteBuffer fields = ByteBuffer.wrap(all).order(ByteOrder.nativeOrder());
+        ByteBuffer fields = ByteBuffer.wrap(all).order(ByteOrder.nativeOrder());
         List<Event> decoded = new ArrayList<>();
         for (int at = 0, next; at < all.length; at = next) {
             int start = at + EVENT_BYTES;
