@@ -131,7 +131,8 @@ final class PodMounts {
     void releaseUnmounted() throws IOException, InterruptedException {
         for (Mounts.Held held : uses.held()) {
             Path target = Path.of(held.id());
-            if (changing.add(target)) {
+            // Marking a live mount as changing would make the kubelet's calls for it fail.
+            if (kernel.at(target).isEmpty() && changing.add(target)) {
                 try {
                     if (kernel.at(target).isEmpty()) {
                         uses.release(held.name(), held.id());

@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -34,6 +36,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollDomainSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.unix.DomainSocketAddress;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -430,23 +433,42 @@ final class KubeletSocketIT {
 
     @Test
     void staleMountIsReportedWhileTheCleanupExaminesIt() throws Exception {
+        repeatDuringCleanup(mounts ->
+                assertThat(mounts.staleMount(home.resolve("another disk"))).isPresent());
+    }
+
+    @Test
+    void callForALiveMountIsAnsweredWhileTheCleanupExaminesIt() throws Exception {
+        repeatDuringCleanup(mounts -> mounts.unpublish(OTHER, target("a")));
+
+        assertThat(onHost("a").resolve("photo")).exists();
+    }
+
+    /// Mounts a volume for pod `a`, and repeats an action while another thread runs the cleanup many times.
+    private void repeatDuringCleanup(ThrowingConsumer<PodMounts> action) throws Exception {
         assertThat(publish("a")).isEqualTo(Code.OK);
         PodMounts mounts = new PodMounts(
                 volumes,
                 new Mounts(volumes, home.resolve("run/uses")),
                 new BindMounts(home.resolve("run/scratch")),
                 SOON);
+        AtomicInteger cleanups = new AtomicInteger();
+        AtomicBoolean isFinished = new AtomicBoolean();
         FutureTask<Boolean> cleanup = new FutureTask<>(() -> {
-            for (int round = 0; round < 1000; round++) {
+            for (; !isFinished.get(); cleanups.incrementAndGet()) {
                 mounts.releaseUnmounted();
             }
             return true;
         });
         Thread.ofPlatform().start(cleanup);
 
-        do {
-            assertThat(mounts.staleMount(home.resolve("another disk"))).isPresent();
-        } while (!cleanup.isDone());
+        try {
+            for (int round = 0; (round < 1000 || cleanups.get() < 1000) && !cleanup.isDone(); round++) {
+                action.accept(mounts);
+            }
+        } finally {
+            isFinished.set(true);
+        }
 
         assertThat(cleanup.get()).isTrue();
     }
