@@ -90,8 +90,7 @@ public final class ProposingRuns {
     /// Proposes the changes that are plain and ready.
     ///
     /// @return whether bulk work is waiting for a copy, a directory or events, and no other file could pass it. A
-    /// plan would
-    ///     then only hold the files back
+    ///     plan would then only hold the files back
     public boolean advance(long nowNanos) {
         if (outgoing.toCompare().isEmpty() && !isFull.getAsBoolean()) {
             trees.backlog().resumeMissing();
