@@ -47,10 +47,18 @@ public final class FileKinds implements KindMerge {
     /// See [Handling#place].
     public StepResult place(Step.OnItem step, Location at, Io.Function<Step.OnItem, StepResult> plain)
             throws IOException {
-        Handling handling = databases.claims(step, at)
+        return of(step, at).place(step, at, plain);
+    }
+
+    /// Returns whether [#place] would run the step as for a plain file, and do nothing else.
+    public boolean isPlacedPlainly(Step.OnItem step, Location at) throws IOException {
+        return of(step, at).equals(Handling.PLAIN);
+    }
+
+    private Handling of(Step.OnItem step, Location at) throws IOException {
+        return databases.claims(step, at)
                 ? databases
                 : growing.claims(step, at) ? growing : of(step.item().kind());
-        return handling.place(step, at, plain);
     }
 
     /// See [Handling#arriving]. A new file has not grown yet.

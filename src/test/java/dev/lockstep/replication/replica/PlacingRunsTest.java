@@ -2,8 +2,10 @@ package dev.lockstep.replication.replica;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
@@ -20,9 +22,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -31,8 +35,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Tests which committed changes are placed without a reconciliation plan.
+@Isolated // The observer of fail points is global.
 final class PlacingRunsTest {
     private SoloFolder solo;
 
@@ -50,6 +56,7 @@ final class PlacingRunsTest {
 
     @AfterEach
     void close() throws Exception {
+        FailPoint.observe(null);
         solo.close();
     }
 
@@ -110,6 +117,63 @@ final class PlacingRunsTest {
         assertThat(solo.names("history"))
                 .containsExactly(SoloFolder.file("old").digest().toString());
         assertThat(solo.names("staged")).isEmpty();
+    }
+
+    @Test
+    void replacementsOfARunShareTheirWritesToTheIndex() throws IOException {
+        List<String> names = IntStream.range(0, 50).mapToObj(i -> "old/" + i).toList();
+        solo.peerCommits(names.stream().map(path -> put(path, "old")).toList(), "old");
+        solo.awaitSettled();
+        long writes = solo.index.writes();
+
+        solo.peerCommits(names.stream().map(path -> put(path, "new")).toList(), "new");
+        solo.until(() -> "new".equals(solo.files().get(names.getLast())));
+
+        assertThat(solo.index.writes() - writes).isLessThan(5);
+    }
+
+    @Test
+    void replacementsBehindOneThatFailsAreLeftToAPlan() throws IOException {
+        List<Long> plansAtExchanges = new ArrayList<>();
+        long plans = plans();
+        FailPoint.observe(point -> {
+            if (point == FailPoint.PLACING_RECORDED) {
+                plansAtExchanges.add(plans());
+            }
+        });
+
+        try (var _ = FileChannel.open(solo.folder.resolve("edited"), StandardOpenOption.WRITE)) {
+            solo.peerCommits(List.of(put("edited", "new"), put("private", "new")), "new");
+            solo.pass(Duration.ofSeconds(1));
+
+            assertThat(solo.files()).containsEntry("edited", "old").containsEntry("private", "new");
+            assertThat(plansAtExchanges).singleElement().isNotEqualTo(plans);
+            assertThat(solo.names("staged")).noneMatch(name -> name.startsWith("place"));
+        }
+    }
+
+    @Test
+    void killInABatchOfReplacementsCausesNoChange() throws Exception {
+        Map<String, String> expected = Map.of("edited", "new", "private", "new", "old/deleted", "new");
+        FailPoint.observe(point -> {
+            if (point == FailPoint.PLACING_RECORDED) {
+                throw new CancellationException("killed");
+            }
+        });
+        solo.peerCommits(
+                expected.keySet().stream().map(path -> put(path, "new")).toList(), "new");
+        assertThatThrownBy(solo::turn).hasMessageContaining("killed");
+        assertThat(solo.names("staged")).hasSize(3);
+        long logIndex = solo.logIndex();
+
+        FailPoint.observe(null);
+        solo.stop();
+        solo.startAfterKill();
+        solo.awaitSettled();
+
+        assertThat(solo.files()).isEqualTo(expected);
+        assertThat(solo.logIndex()).isEqualTo(logIndex);
+        assertThat(solo.index.entries()).isEqualTo(4);
     }
 
     @Test

@@ -6,6 +6,7 @@ import dev.lockstep.replication.materialize.Materializer;
 import dev.lockstep.replication.materialize.NewEntries;
 import dev.lockstep.replication.reconcile.Step;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /// Executes the steps that change the folder, and reports their results to [StepOutcomes]. Plans and runs both use this
@@ -40,15 +41,31 @@ public final class Placer {
         materializer.announce(steps);
     }
 
-    /// Like [#placeInBatch], but a replaced file may stay in the staging directory until [#reveal]. A step that
-    /// needs its content before then fails, and is left to a plan.
-    Placed placeInRun(Step step) {
+    /// Like [#placeInBatch], but replacements form batches too. A replaced file may stay in the staging directory until
+    /// [#reveal]. A step that needs its content before then fails, and is left to a plan.
+    ///
+    /// @return empty if the step was not tried, because an earlier replacement has failed
+    Optional<Placed> placeInRun(Step step) {
         if (!(step instanceof Step.Replace replace)) {
-            return placeInBatch(step);
+            return exchangeAll() ? Optional.of(placeInBatch(step)) : Optional.empty();
         }
         batch.reveal(outcomes::ended);
-        StepResult result = materializer.run(replace);
-        return new Placed(result, outcomes.ended(step, result));
+        if (!materializer.canTake(replace) && !exchangeAll()) {
+            return Optional.empty();
+        }
+        Optional<StepResult> staged = materializer.stage(replace);
+        if (staged.isEmpty()) {
+            return exchangeAll() ? Optional.of(place(step)) : Optional.empty();
+        }
+        return Optional.of(staged(step, staged.get()));
+    }
+
+    private boolean exchangeAll() {
+        return materializer.exchangeAll(outcomes::exchanged);
+    }
+
+    private Placed staged(Step step, StepResult result) {
+        return new Placed(result, !(result instanceof StepResult.Done) && outcomes.ended(step, result));
     }
 
     /// Like [#place], but a new file may only be staged. It is renamed into the folder with the other files of
@@ -60,8 +77,7 @@ public final class Placer {
         if (!batch.canTake(create)) {
             reveal();
         }
-        StepResult result = batch.stage(create);
-        return new Placed(result, !(result instanceof StepResult.Done) && outcomes.ended(step, result));
+        return staged(step, batch.stage(create));
     }
 
     /// @param step a [Step.Create] or a [Step.OnItem]
@@ -73,6 +89,7 @@ public final class Placer {
     }
 
     void reveal() {
+        boolean _ = exchangeAll();
         batch.reveal(outcomes::ended);
         materializer.keepReplaced();
     }

@@ -101,7 +101,7 @@ public final class PlacingRuns implements TurnTaker {
         int queued = queue.size();
         PlainChanges plain = new PlainChanges(folder.get());
         HeldPredecessors earlier = new HeldPredecessors(backlog.incoming(), held, slice, begunNanos);
-        // Each commit discards what is known about ordered directories, so all paths are checked at once.
+        // A commit may discard what is known about ordered directories, so all paths are checked at once.
         List<QueuedChange> rest = slice.stream()
                 .takeWhile(change -> !isInOrderedDirectory(change))
                 .toList();
@@ -143,7 +143,10 @@ public final class PlacingRuns implements TurnTaker {
         placer.announce(run.stream().map(PlainChange::step).toList());
         for (PlainChange one : run) {
             boolean _ = queue.release(one.change().id());
-            Placer.Placed placed = placer.placeInRun(one.step());
+            Placer.Placed placed = placer.placeInRun(one.step()).orElse(null);
+            if (placed == null) {
+                return false;
+            }
             if (placed.isEnabling()) {
                 backlog.settle(one.change().id(), one.change().entry(), one.step());
             }

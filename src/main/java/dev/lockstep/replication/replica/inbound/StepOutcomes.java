@@ -137,6 +137,13 @@ public final class StepOutcomes {
         return false;
     }
 
+    /// Like [#ended], for a replacement in a run, which no plan has to confirm.
+    void exchanged(Step.Replace step, StepResult result) {
+        if (ended(step, result)) {
+            backlog.settle(step.by().id(), step.by(), step);
+        }
+    }
+
     /// Schedules the unread files again whose directory the plan has renamed, because their scans are waiting
     /// under the old paths.
     void endPlan() {

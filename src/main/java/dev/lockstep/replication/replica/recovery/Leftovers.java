@@ -30,7 +30,10 @@ import dev.lockstep.replication.scan.observed.Observation;
 import dev.lockstep.replication.scan.observed.ObservedFolder;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -110,6 +113,7 @@ public final class Leftovers {
     }
 
     private void settle(List<DirectoryItem> left, Location directory, @Nullable AfterPowerLoss loss) {
+        Map<EntryId, List<Inode>> replaced = replacedFiles(left);
         for (DirectoryItem item : left) {
             if (!item.isNameable()) {
                 continue;
@@ -130,6 +134,7 @@ public final class Leftovers {
                 } else if (name != null && name.placed().equals(StagedName.print(new Content.Directory()))) {
                     recordDirectory(name, file);
                 } else if (stamp != null && name != null) {
+                    forgetRecord(name, stamp, replaced.getOrDefault(name.entry(), List.of()));
                     settle(name, file, stamp, loss);
                 } else if (stamp != null && item.name().toString().startsWith("aside-")) {
                     returnToFolder(item.name(), file, stamp);
@@ -173,16 +178,7 @@ public final class Leftovers {
     /// returned to the folder. The file is deleted only in two cases where it cannot be an edit: it replaced
     /// nothing and so was never in the folder, or it is a revision that a power loss has left incomplete.
     private void settle(StagedName name, Location file, Stamp stamp, @Nullable AfterPowerLoss loss) throws IOException {
-        // The file is in the staging directory, so an index record that shows it in the folder is wrong.
-        DiskName nowhere = new DiskName(Inode.ASIDE, Name.of("nowhere"));
-        Inode inode = Inode.of(stamp, nowhere);
-        IndexRecord promised = index.record(inode);
-        RelativePath path = promised == null ? null : index.path(promised);
-        index.remove(inode);
-        if (path != null) {
-            restoreDisplaced(name.entry());
-            scans.now(path);
-        }
+
         Content content = content(file, stamp);
         String print = StagedName.print(content);
         boolean isBeside = file.isDirectlyIn(beside);
@@ -252,19 +248,37 @@ public final class Leftovers {
         remove(note);
     }
 
-    /// Links a catalog entry to its old file again in the folder index, after the replacement of that file was
-    /// interrupted. This method searches the whole index, because the old file can no longer be looked up by its
-    /// entry, and a user may have renamed it.
-    private void restoreDisplaced(EntryId entry) {
-        List<IndexRecord> displaced = new ArrayList<>();
-        if (index.main(entry) == null) {
-            index.forEach(record -> {
-                if (record.id().equals(entry)) {
-                    displaced.add(record);
-                }
-            });
+    /// Removes the index record that shows a staged file in the folder. If the file was about to replace another one,
+    /// its catalog entry is linked to that file again.
+    ///
+    /// @param files the files of the entry, see [#replacedFiles]
+    private void forgetRecord(StagedName name, Stamp stamp, List<Inode> files) {
+        Inode inode = Inode.of(stamp, new DiskName(Inode.ASIDE, Name.of("nowhere")));
+        IndexRecord promised = index.record(inode);
+        RelativePath path = promised == null ? null : index.path(promised);
+        index.remove(inode);
+        if (path == null) {
+            return;
         }
-        displaced.forEach(index::put);
+        if (index.main(name.entry()) == null) {
+            files.stream().map(index::record).filter(Objects::nonNull).forEach(index::put);
+        }
+        scans.now(path);
+    }
+
+    /// Returns the recorded files of each entry that has a staged file. This searches the whole index, because a file
+    /// that was being replaced can no longer be looked up by its entry, and a user may have renamed it.
+    private Map<EntryId, List<Inode>> replacedFiles(List<DirectoryItem> left) {
+        Map<EntryId, List<Inode>> files = new HashMap<>();
+        left.stream()
+                .filter(DirectoryItem::isNameable)
+                .flatMap(item -> StagedName.parse(item.name()).stream())
+                .forEach(name -> files.put(name.entry(), new ArrayList<>()));
+        if (!files.isEmpty()) {
+            index.forEach(record ->
+                    Optional.ofNullable(files.get(record.id())).ifPresent(inodes -> inodes.add(record.inode())));
+        }
+        return files;
     }
 
     private static Content content(Location file, Stamp stamp) throws IOException {
