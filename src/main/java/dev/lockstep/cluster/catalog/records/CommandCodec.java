@@ -114,6 +114,9 @@ public final class CommandCodec {
     /// The first format in which the history and the journal store an overlong path as a [ShortenedPath].
     public static final int SHORTENED_PATHS = 8;
 
+    /// The first format in which consecutive paths in one directory name that directory once.
+    static final int RUNS = 8;
+
     private static final int BY_NUMBER = 1;
 
     private static final int IS_UNDONE = 8;
@@ -131,7 +134,7 @@ public final class CommandCodec {
     public static Bytes encode(Command command, int format) {
         Wire.Command.Builder message = Wire.Command.newBuilder().setFormat(format);
         switch (command) {
-            case Command.Propose(Proposal proposal) -> message.setProposal(proposal(proposal));
+            case Command.Propose(Proposal proposal) -> message.setProposal(proposal(proposal, format));
             case Command.PermitReplacement(NodeId node, StoreId old) ->
                 message.setPermit(Wire.Permit.newBuilder().setNode(node.value()).setLostStore(old.value()));
             case Command.Invite(Digest secret, long untilMillis) ->
@@ -260,7 +263,8 @@ public final class CommandCodec {
                 new StoreId(admit.getStore()));
     }
 
-    private static Wire.Proposal proposal(Proposal proposal) {
+    private static Wire.Proposal proposal(Proposal proposal, int format) {
+        EntryPathCodec paths = new EntryPathCodec(format);
         CarriedContents carried = CarriedContents.of(proposal.contents());
         Wire.Proposal.Builder message = Wire.Proposal.newBuilder()
                 .setNode(proposal.operation().node().value())
@@ -270,7 +274,7 @@ public final class CommandCodec {
                 .setPerson(ByteString.copyFromUtf8(proposal.person()))
                 .setOpensSession(proposal.opensSession());
         proposal.contents().forEach(content -> message.addContents(Messages.share(content)));
-        proposal.changes().forEach(change -> message.addChanges(change(change, carried)));
+        proposal.changes().forEach(change -> message.addChanges(change(change, carried, paths)));
         return message.build();
     }
 
@@ -278,9 +282,10 @@ public final class CommandCodec {
         requireAtMost(changesMax(format), proposal.getChangesCount());
         OperationId operation =
                 new OperationId(new NodeId(proposal.getNode()), proposal.getIncarnation(), proposal.getSequence());
+        EntryPathCodec paths = new EntryPathCodec(format);
         CarriedContents carried = CarriedContents.of(sent.take(operation, proposal.getContentsList()));
         List<Change> changes = proposal.getChangesList().stream()
-                .map(change -> change(change, carried, format))
+                .map(change -> change(change, carried, paths, format))
                 .toList();
         List<Bytes> contents = List.copyOf(carried.contents().values());
         return new Decoded(
@@ -294,30 +299,32 @@ public final class CommandCodec {
                 carried.contents());
     }
 
-    private static Wire.Change change(Change change, CarriedContents carried) {
+    private static Wire.Change change(Change change, CarriedContents carried, EntryPathCodec paths) {
         Wire.Change.Builder message = Wire.Change.newBuilder();
         switch (change) {
-            case Change.Put put -> message.setPut(put(put, carried));
+            case Change.Put put -> message.setPut(put(put, carried, paths));
             case Change.Undone(EntryPath entryPath, Content content, Attributes attributes) ->
-                message.setPut(
-                        put(new Change.Put(entryPath, Optional.empty(), Revision.NONE, content, attributes), carried)
-                                .toBuilder()
-                                .setMarks(IS_UNDONE));
+                message.setPut(put(
+                                new Change.Put(entryPath, Optional.empty(), Revision.NONE, content, attributes),
+                                carried,
+                                paths)
+                        .toBuilder()
+                        .setMarks(IS_UNDONE));
             case Change.Finish(EntryId entry, Revision revision) ->
                 message.setSetAttributes(Wire.SetAttributes.newBuilder()
                         .setEntry(entry.value())
                         .setFinished(write(revision).toByteString()));
-            case Change.Move(List<Change.Relocation> relocations) -> message.setMove(move(relocations));
+            case Change.Move(List<Change.Relocation> relocations) -> message.setMove(move(relocations, paths));
             case Change.Delete(EntryId entry, Revision base, EntryPath entryPath) ->
                 message.setDelete(Wire.Delete.newBuilder()
                         .setEntry(entry.value())
                         .setBase(write(base))
-                        .setPlace(write(entryPath)));
+                        .setPlace(paths.write(entryPath)));
             case Change.Release(EntryId entry, Revision base, EntryPath entryPath, Content.File rules) ->
                 message.setRelease(Wire.Release.newBuilder()
                         .setEntry(entry.value())
                         .setBase(write(base))
-                        .setPlace(write(entryPath))
+                        .setPlace(paths.write(entryPath))
                         .setRules(write(rules, CarriedContents.nothing())));
             case Change.SetAttributes set -> {
                 Wire.SetAttributes.Builder attributes =
@@ -334,22 +341,22 @@ public final class CommandCodec {
             }
             case Change.Conditional(List<Change.Expected> expected, List<Change> changes) -> {
                 Wire.Conditional.Builder conditional = Wire.Conditional.newBuilder();
-                expected.forEach(one -> conditional.addExpected(expected(one)));
-                changes.forEach(one -> conditional.addChanges(change(one, carried)));
+                expected.forEach(one -> conditional.addExpected(expected(one, paths)));
+                changes.forEach(one -> conditional.addChanges(change(one, carried, paths)));
                 message.setConditional(conditional);
             }
         }
         return message.build();
     }
 
-    private static Change change(Wire.Change change, CarriedContents carried, int format) {
+    private static Change change(Wire.Change change, CarriedContents carried, EntryPathCodec paths, int format) {
         return switch (change.getKindCase()) {
-            case PUT -> put(change.getPut(), carried, format);
-            case MOVE -> move(change.getMove(), format);
+            case PUT -> put(change.getPut(), carried, paths, format);
+            case MOVE -> move(change.getMove(), paths, format);
             case DELETE -> {
                 Wire.Delete delete = change.getDelete();
                 yield new Change.Delete(
-                        new EntryId(delete.getEntry()), read(delete.getBase()), read(delete.getPlace()));
+                        new EntryId(delete.getEntry()), read(delete.getBase()), paths.read(delete.getPlace()));
             }
             case SET_ATTRIBUTES ->
                 format >= MARKS && change.getSetAttributes().hasFinished()
@@ -357,22 +364,22 @@ public final class CommandCodec {
                                 new EntryId(change.getSetAttributes().getEntry()),
                                 revision(change.getSetAttributes().getFinished()))
                         : setAttributes(change.getSetAttributes(), format);
-            case RELEASE -> release(change.getRelease());
+            case RELEASE -> release(change.getRelease(), paths);
             case CONDITIONAL ->
                 new Change.Conditional(
                         change.getConditional().getExpectedList().stream()
-                                .map(each -> expected(each, format))
+                                .map(each -> expected(each, paths, format))
                                 .toList(),
                         change.getConditional().getChangesList().stream()
-                                .map(each -> change(each, carried, format))
+                                .map(each -> change(each, carried, paths, format))
                                 .toList());
             case KIND_NOT_SET -> throw new IllegalArgumentException("a change has an unknown type");
         };
     }
 
-    private static Wire.Expected expected(Change.Expected expected) {
+    private static Wire.Expected expected(Change.Expected expected, EntryPathCodec paths) {
         Wire.Expected.Builder message = Wire.Expected.newBuilder()
-                .setPlace(write(expected.entryPath()))
+                .setPlace(paths.write(expected.entryPath()))
                 .setRevision(write(expected.revision()));
         expected.entry().ifPresent(entry -> message.setEntry(entry.value()));
         expected.changed()
@@ -380,9 +387,9 @@ public final class CommandCodec {
         return message.build();
     }
 
-    private static Change.Expected expected(Wire.Expected expected, int format) {
+    private static Change.Expected expected(Wire.Expected expected, EntryPathCodec paths, int format) {
         return new Change.Expected(
-                read(expected.getPlace()),
+                paths.read(expected.getPlace()),
                 expected.hasEntry() ? Optional.of(new EntryId(expected.getEntry())) : Optional.empty(),
                 read(expected.getRevision()),
                 format >= LAST_CHANGE && expected.hasChanged()
@@ -390,9 +397,9 @@ public final class CommandCodec {
                         : Optional.empty());
     }
 
-    private static Wire.Put put(Change.Put put, CarriedContents carried) {
+    private static Wire.Put put(Change.Put put, CarriedContents carried, EntryPathCodec paths) {
         Wire.Put.Builder message = Wire.Put.newBuilder()
-                .setPlace(write(put.entryPath()))
+                .setPlace(paths.write(put.entryPath()))
                 .setBase(write(put.base()))
                 .setContent(write(put.content(), carried))
                 .setAttributes(write(put.attributes()));
@@ -401,7 +408,7 @@ public final class CommandCodec {
         return message.build();
     }
 
-    private static Change put(Wire.Put put, CarriedContents carried, int format) {
+    private static Change put(Wire.Put put, CarriedContents carried, EntryPathCodec paths, int format) {
         if (!put.hasAttributes()) {
             throw new IllegalArgumentException("a change has content but no attributes");
         }
@@ -413,10 +420,10 @@ public final class CommandCodec {
                 read(isIgnored ? put.getAttributes().toBuilder().clearExtended().build() : put.getAttributes());
         int bits = format >= MARKS ? put.getMarks() : 0;
         if ((bits & IS_UNDONE) != 0) {
-            return new Change.Undone(read(put.getPlace()), read(put.getContent(), carried), attributes);
+            return new Change.Undone(paths.read(put.getPlace()), read(put.getContent(), carried), attributes);
         }
         return new Change.Put(
-                read(put.getPlace()),
+                paths.read(put.getPlace()),
                 put.hasEntry() ? Optional.of(new EntryId(put.getEntry())) : Optional.empty(),
                 read(put.getBase()),
                 read(put.getContent(), carried),
@@ -444,25 +451,25 @@ public final class CommandCodec {
         return read(Messages.decode(Wire.Revision.parser(), Messages.copy(field)));
     }
 
-    private static Wire.Move move(List<Change.Relocation> relocations) {
+    private static Wire.Move move(List<Change.Relocation> relocations, EntryPathCodec paths) {
         requireAtMost(RELOCATIONS_MAX, relocations.size());
         Wire.Move.Builder message = Wire.Move.newBuilder();
         for (Change.Relocation relocation : relocations) {
             Wire.Relocation.Builder one = Wire.Relocation.newBuilder()
                     .setEntry(relocation.entry().value())
-                    .setTo(write(relocation.to()));
+                    .setTo(paths.write(relocation.to()));
             relocation.base().ifPresent(base -> one.setBase(write(base).toByteString()));
             message.addRelocations(one);
         }
         return message.build();
     }
 
-    private static Change move(Wire.Move move, int format) {
+    private static Change move(Wire.Move move, EntryPathCodec paths, int format) {
         requireAtMost(RELOCATIONS_MAX, move.getRelocationsCount());
         List<Change.Relocation> relocations = move.getRelocationsList().stream()
                 .map(relocation -> new Change.Relocation(
                         new EntryId(relocation.getEntry()),
-                        read(relocation.getTo()),
+                        paths.read(relocation.getTo()),
                         format >= DISCARDING_MOVES && relocation.hasBase()
                                 ? Optional.of(revision(relocation.getBase()))
                                 : Optional.empty()))
@@ -473,10 +480,10 @@ public final class CommandCodec {
         return new Change.Move(relocations);
     }
 
-    private static Change release(Wire.Release release) {
+    private static Change release(Wire.Release release, EntryPathCodec paths) {
         if (read(release.getRules(), CarriedContents.nothing()) instanceof Content.File rules) {
             return new Change.Release(
-                    new EntryId(release.getEntry()), read(release.getBase()), read(release.getPlace()), rules);
+                    new EntryId(release.getEntry()), read(release.getBase()), paths.read(release.getPlace()), rules);
         }
         throw new IllegalArgumentException(
                 "malformed `forget` change: the ignore rules that it refers to are not a regular file");

@@ -5,10 +5,7 @@ import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
-import dev.lockstep.base.model.EntryId;
-import dev.lockstep.base.model.EntryPath;
 import dev.lockstep.base.model.ExtendedAttributes;
-import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
@@ -101,29 +98,6 @@ final class ValueCodec {
             }
         }
         return target;
-    }
-
-    static Wire.Place write(EntryPath entryPath) {
-        requireAtMost(CommandCodec.DEPTH_MAX, entryPath.ancestors().size() + 1);
-        Wire.Place.Builder message =
-                Wire.Place.newBuilder().setName(Messages.share(entryPath.name().bytes()));
-        for (EntryPath.Ancestor step : entryPath.ancestors()) {
-            message.addAncestors(Wire.Step.newBuilder()
-                    .setEntry(step.id().value())
-                    .setName(Messages.share(step.name().bytes()))
-                    .build());
-        }
-        return message.build();
-    }
-
-    static EntryPath read(Wire.Place entryPath) {
-        requireAtMost(CommandCodec.DEPTH_MAX, entryPath.getAncestorsCount() + 1);
-        return new EntryPath(
-                entryPath.getAncestorsList().stream()
-                        .map(step -> new EntryPath.Ancestor(
-                                new EntryId(step.getEntry()), new Name(Messages.copy(step.getName()))))
-                        .toList(),
-                new Name(Messages.copy(entryPath.getName())));
     }
 
     static void requireAtMost(int max, int count) {

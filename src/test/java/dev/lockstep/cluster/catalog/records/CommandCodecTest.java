@@ -30,6 +30,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class CommandCodecTest {
@@ -54,6 +55,22 @@ final class CommandCodecTest {
         }
         Command permit = new Command.PermitReplacement(new NodeId("node3"), new StoreId("0123456789abcdef"));
         assertThat(CommandCodec.decode(Commands.encode(permit))).contains(permit);
+    }
+
+    @Test
+    void runOfChangesNamesItsDirectoryOnceFromFormat8On() {
+        List<EntryPath.Ancestor> ancestors = List.of(new EntryPath.Ancestor(new EntryId(1), Name.of("directory")));
+        List<Change> run = IntStream.range(2, 5)
+                .<Change>mapToObj(id -> new Change.Delete(
+                        new EntryId(id), Revision.NONE, new EntryPath(ancestors, Name.of("file" + id))))
+                .toList();
+        Command command = new Command.Propose(new Proposal(OPERATION, run, List.of()));
+
+        assertThat(CommandCodec.encode(command, 7).toUtf8().split("directory", -1))
+                .hasSize(4);
+        assertThat(CommandCodec.encode(command, 8).toUtf8().split("directory", -1))
+                .hasSize(2);
+        assertThat(CommandCodec.decode(CommandCodec.encode(command, 8))).contains(command);
     }
 
     @Test
