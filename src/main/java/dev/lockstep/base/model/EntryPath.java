@@ -32,6 +32,19 @@ public record EntryPath(List<Ancestor> ancestors, Name name) {
                 path.name());
     }
 
+    /// Returns whether `other` equals [#path].
+    public boolean isAt(RelativePath other) {
+        if (other.depth() != ancestors.size() + 1 || !other.name().equals(name)) {
+            return false;
+        }
+        for (RelativePath at = other.parent(); !at.isRoot(); at = at.parent()) {
+            if (!at.name().equals(ancestors.get(at.depth() - 1).name())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// Returns the path that the entry had when it was scanned.
     public RelativePath path() {
         List<Name> names = new ArrayList<>(ancestors.size() + 1);

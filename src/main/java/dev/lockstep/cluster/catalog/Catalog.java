@@ -52,6 +52,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -87,6 +88,7 @@ public final class Catalog implements AutoCloseable {
     /// The value of [View#format], cached because every command and every proposal needs it.
     private volatile int highestFormat;
 
+    private final AtomicLong nameChanges = new AtomicLong();
     private volatile boolean hasOwnerNumbers;
     private volatile AttributeSelection extendedAttributes = AttributeSelection.NONE;
 
@@ -692,7 +694,7 @@ public final class Catalog implements AutoCloseable {
                 records,
                 batch,
                 after);
-        commit(batch, after.with(extent));
+        commit(batch, after.with(extent), draft.changesNames());
         return new Applied(
                 logIndex,
                 Optional.of(operation),
@@ -714,11 +716,16 @@ public final class Catalog implements AutoCloseable {
     }
 
     private void commit(OrderedStore.Batch batch, Summary after) {
+        commit(batch, after, false);
+    }
+
+    private void commit(OrderedStore.Batch batch, Summary after, boolean changesNames) {
         batch.put(Keys.SUMMARY, after.encode());
         bounds.thinned().writeTo(batch);
         lock.writeLock().lock();
         try {
             store.commit(batch);
+            nameChanges.addAndGet(changesNames ? 1 : 0);
             summary = after;
         } finally {
             lock.writeLock().unlock();
@@ -728,6 +735,11 @@ public final class Catalog implements AutoCloseable {
     /// Returns the last applied log index, or 0 if nothing was applied. Any thread may call this.
     public long appliedIndex() {
         return summary.appliedIndex();
+    }
+
+    /// Returns a counter that increases whenever an entry is created, moved or removed. Any thread may call this.
+    public long nameChanges() {
+        return nameChanges.get();
     }
 
     private void raiseFormat(int format, long logIndex) {
@@ -873,6 +885,7 @@ public final class Catalog implements AutoCloseable {
         lock.writeLock().lock();
         try {
             replacement.run();
+            nameChanges.incrementAndGet();
             readOptions();
             summary = installed;
             bounds = new HistoryBounds(limits, store.records());

@@ -45,7 +45,7 @@ final class Draft {
     private final DeletedDirectories deletedDirectories;
     private final Map<EntryId, Optional<Stored>> known = new HashMap<>();
 
-    /// Caches [#directoryPath] until a directory changes.
+    /// Caches [#directoryPath] until a directory is moved or removed.
     private final Map<EntryId, RelativePath> directoryPaths = new HashMap<>();
 
     private NavigableMap<EntryId, Optional<Entry>> entries = new TreeMap<>();
@@ -92,7 +92,7 @@ final class Draft {
         if (changed != null) {
             return changed.map(this::entry).orElse(null);
         }
-        Bytes id = stored.get(Keys.child(catalogName));
+        Bytes id = before.isNew(catalogName.parent()) ? null : stored.get(Keys.child(catalogName));
         return id == null ? null : entry(Keys.id(id));
     }
 
@@ -141,15 +141,15 @@ final class Draft {
             noteSuperseded(old, entry);
         }
         noteStep(old, entry, HistoryRecord.What.DELETED);
-        set(entry, Optional.of(entry));
+        set(entry, Optional.of(entry), old != null && !isLinked);
         if (!isLinked) {
             links.put(name, Optional.of(entry.id()));
         }
     }
 
-    private void set(Entry entry, Optional<Entry> state) {
+    private void set(Entry entry, Optional<Entry> state, boolean hasLeftName) {
         entries.put(entry.id(), state);
-        if (entry.content().isDirectory()) {
+        if (hasLeftName && entry.content().isDirectory()) {
             directoryPaths.clear();
         }
     }
@@ -171,7 +171,7 @@ final class Draft {
         detach(entry);
         noteSuperseded(entry, null);
         noteStep(entry, null, what);
-        set(entry, Optional.empty());
+        set(entry, Optional.empty(), true);
         if (entry.content().isDirectory() && format() >= CommandCodec.DELETED_DIRECTORIES) {
             deletedDirectories.add(entry);
         }
@@ -247,6 +247,11 @@ final class Draft {
                 })
                 .map(Entry::id)
                 .collect(Collectors.toSet());
+    }
+
+    /// Returns whether the commit has created, moved or removed an entry.
+    boolean changesNames() {
+        return !links.isEmpty();
     }
 
     /// Returns the ids for [Applied#touched].
@@ -344,12 +349,16 @@ final class Draft {
             EntryId id, Function<EntryId, @Nullable Entry> tree, Map<EntryId, RelativePath> directories) {
         RelativePath directory = directories.get(id);
         if (directory == null) {
-            Deque<Name> names = new ArrayDeque<>();
-            for (Entry at = tree.apply(id); at != null; at = tree.apply(at.parent())) {
-                names.addFirst(at.name());
+            Deque<Entry> unknown = new ArrayDeque<>();
+            for (Entry at = tree.apply(id); at != null; at = directory == null ? tree.apply(at.parent()) : null) {
+                unknown.push(at);
+                directory = directories.get(at.parent());
             }
-            directory = new RelativePath(List.copyOf(names));
-            directories.put(id, directory);
+            directory = directory == null ? RelativePath.ROOT : directory;
+            for (Entry at : unknown) {
+                directory = directory.child(at.name());
+                directories.put(at.id(), directory);
+            }
         }
         return directory;
     }

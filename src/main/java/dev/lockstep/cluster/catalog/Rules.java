@@ -21,7 +21,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /// Decides the effect and the outcome of each committed change.
 ///
@@ -145,12 +144,12 @@ final class Rules {
                 entry != null && entry.content().isDirectory() == put.content().isDirectory();
         if (entry != null && isEdit) {
             boolean isLeftBehind =
-                    !entry.content().equals(put.content()) && isDiscarded(put, () -> names.path(CatalogName.of(entry)));
+                    !entry.content().equals(put.content()) && isDiscarded(put, names.path(CatalogName.of(entry)));
             if (!isLeftBehind) {
                 return edit(entry, put);
             }
         }
-        boolean isDirectoryDiscarded = isDiscarded(put, () -> names.destination(put.entryPath()));
+        boolean isDirectoryDiscarded = isDiscarded(put, names.destination(put.entryPath()));
         return create(put, isDirectoryDiscarded ? names.reachByNames(put.entryPath()) : names.reach(put.entryPath()));
     }
 
@@ -178,9 +177,10 @@ final class Rules {
     ///
     /// Release 1.0.0 lets every edit follow its file. This rule therefore applies only once the log has a command
     /// that 1.0.0 cannot read. The move that discards a file is such a command, if all members support it.
-    private boolean isDiscarded(Change.Put put, Supplier<RelativePath> destination) {
+    private boolean isDiscarded(Change.Put put, RelativePath destination) {
         return tree.format() >= CommandCodec.DISCARDING_MOVES
-                && DiscardedNames.isDiscarding(put.entryPath().path(), destination.get(), put.content());
+                && !put.entryPath().isAt(destination)
+                && DiscardedNames.isDiscarding(put.entryPath().path(), destination, put.content());
     }
 
     /// Decides an edit of an existing entry. There are three cases.

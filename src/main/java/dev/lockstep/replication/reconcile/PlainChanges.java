@@ -18,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// attributes, and nothing else is pending for that entry, its name or the directories above it. [Reconciler] would
 /// plan a single step for such a change, so that step can run without a plan.
 ///
-/// An instance remembers what it has found out about directories. It is valid until the next scan or plan.
+/// An instance remembers what it has found out about directories. It is valid until the next scan or plan. The
+/// folder must not be changed between two calls with the same view of the catalog.
 public final class PlainChanges {
     private final Reconciler.Folder folder;
     private final Map<Inode, Boolean> restingDirectories = new HashMap<>();
+    private @Nullable Trees lastTrees;
 
     public PlainChanges(Reconciler.Folder folder) {
         this.folder = folder;
@@ -101,8 +103,11 @@ public final class PlainChanges {
     }
 
     private Trees trees(Catalog.View catalog) {
-        return new Trees(
-                catalog, new HashMap<>(), folder.index(), folder.disk(), folder.undecided(), folder.generated());
+        if (lastTrees == null || !lastTrees.catalog().equals(catalog)) {
+            lastTrees = new Trees(
+                    catalog, new HashMap<>(), folder.index(), folder.disk(), folder.undecided(), folder.generated());
+        }
+        return lastTrees;
     }
 
     private boolean isNew(Trees trees, Item item) {
@@ -158,9 +163,12 @@ public final class PlainChanges {
         if (known != null) {
             return known;
         }
-        boolean areAtRest = trees.above(name).stream()
-                .allMatch(one -> restingDirectories.getOrDefault(one, false) || isInItsPlace(trees, one));
-        restingDirectories.put(name.directory(), areAtRest);
+        boolean areAtRest = trees.isReachable(name);
+        for (Inode directory : trees.above(name).reversed()) {
+            known = restingDirectories.get(directory);
+            areAtRest = areAtRest && (known == null ? isInItsPlace(trees, directory) : known);
+            restingDirectories.put(directory, areAtRest);
+        }
         return areAtRest;
     }
 

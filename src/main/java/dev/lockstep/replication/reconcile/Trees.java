@@ -4,6 +4,7 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.EntryPath;
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.naming.Rotation;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.ignore.GeneratedFiles;
@@ -31,6 +32,9 @@ final class Trees {
     private final GeneratedFiles generated;
     /// A cache of the results of [#above], by directory.
     private final Map<Inode, SequencedSet<Inode>> paths = new HashMap<>();
+
+    /// The same for [#entryPath].
+    private final Map<Inode, List<EntryPath.Ancestor>> proposedPaths = new HashMap<>();
 
     /// @param entries a cache of the catalog's entries
     /// @param undecided the files that have a pending proposal; a plan has no steps for them
@@ -96,8 +100,9 @@ final class Trees {
     /// independently. If two nodes write such a file at the same time, the first version in the log wins, and no
     /// conflict copy is created.
     boolean isGenerated(Item item, EntryPath path) {
+        RelativePath observed = disk.path(item.diskName());
         return generated.contains(
-                path.path(),
+                observed == null ? path.path() : observed,
                 item.content(),
                 name -> disk.at(new DiskName(item.diskName().directory(), name)) != null);
     }
@@ -191,6 +196,11 @@ final class Trees {
     /// Returns the path in the form that proposals use. That form identifies directories by their entry ids, so
     /// the path stays valid if another node moves one of the directories.
     EntryPath entryPath(DiskName diskName) {
+        return new EntryPath(
+                proposedPaths.computeIfAbsent(diskName.directory(), _ -> ancestors(diskName)), diskName.name());
+    }
+
+    private List<EntryPath.Ancestor> ancestors(DiskName diskName) {
         List<EntryPath.Ancestor> ancestors = new ArrayList<>();
         for (Inode directory : above(diskName)) {
             DiskName at = diskNameOf(directory);
@@ -199,7 +209,7 @@ final class Trees {
                 ancestors.addFirst(new EntryPath.Ancestor(record == null ? EntryId.ROOT : record.id(), at.name()));
             }
         }
-        return new EntryPath(ancestors, diskName.name());
+        return List.copyOf(ancestors);
     }
 
     private @Nullable DiskName diskNameOf(Inode directory) {

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /// Looks up the catalog paths of entries, and the ordered directories that contain them. The results are cached
-/// until the next commit. Only the control loop uses this class.
+/// until a commit changes a name. Only the control loop uses this class.
 public final class AgreedPaths {
     private static final int CACHED_BYTES_MAX = HeapBudget.DIRECTORY_CACHES.bytes() / 3;
     private static final int DIRECTORY_BYTES = 80;
@@ -31,6 +31,7 @@ public final class AgreedPaths {
     private final Map<RelativePath, Boolean> existing = new HashMap<>();
     private int cachedBytes;
     private long logIndex = -1;
+    private long nameChanges = -1;
 
     /// The committed version of the file `.lockstepordered`, if its content is in memory. The committed list of
     /// ordered directories applies even before that file is written to the folder.
@@ -69,10 +70,13 @@ public final class AgreedPaths {
             return;
         }
         logIndex = catalog.appliedIndex();
-        directories.clear();
-        cachedBytes = 0;
-        existing.clear();
-        ordered.forget();
+        if (nameChanges != catalog.nameChanges() || cachedBytes >= CACHED_BYTES_MAX) {
+            nameChanges = catalog.nameChanges();
+            directories.clear();
+            cachedBytes = 0;
+            existing.clear();
+            ordered.forget();
+        }
         Optional<Content> list = catalog.read(
                         view -> Optional.ofNullable(view.child(EntryId.ROOT, OrderedDirectories.FILE)))
                 .map(Entry::content);

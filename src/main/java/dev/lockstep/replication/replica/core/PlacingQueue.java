@@ -15,7 +15,6 @@ import dev.lockstep.replication.order.OrderRules;
 import dev.lockstep.replication.order.PendingChange;
 import dev.lockstep.replication.scan.observed.FolderRules;
 import dev.lockstep.replication.scan.observed.HeapBounds;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,19 +38,12 @@ public final class PlacingQueue {
     /// A commit with so few changes is a save, even inside a busy tree, because its node has sent it ahead.
     private static final int SAVES_MAX = 4;
 
-    /// One change in the log may create or delete several levels of directories.
-    private static final Comparator<QueuedChange> LOG_ORDER = Comparator.comparing(QueuedChange::position)
-            .thenComparingInt(change -> change.entry() == null
-                    ? -change.path().depth()
-                    : change.path().depth())
-            .thenComparing(QueuedChange::id);
-
     private final IncomingChanges incoming;
     private final FolderIndex index;
     private final int sliceMax;
     private final BulkWork bulk;
     private final Map<EntryId, QueuedChange> changes = new HashMap<>();
-    private final NavigableSet<QueuedChange> inOrder = new TreeSet<>(LOG_ORDER);
+    private final NavigableSet<QueuedChange> inOrder = new TreeSet<>();
     private final Set<EntryId> saves = new HashSet<>();
     private OptionalLong bulkSinceNanos = OptionalLong.empty();
     private boolean isStalled;
@@ -61,7 +53,8 @@ public final class PlacingQueue {
     /// @param entry null if the entry was deleted
     /// @param hasNewContent whether the change creates or edits a file
     public record QueuedChange(
-            EntryId id, @Nullable Entry entry, RelativePath path, Completion position, boolean hasNewContent) {
+            EntryId id, @Nullable Entry entry, RelativePath path, Completion position, boolean hasNewContent)
+            implements Comparable<QueuedChange> {
         private static QueuedChange of(Entry entry, RelativePath path, Applied commit) {
             boolean isNew = entry.revision().logIndex() == commit.logIndex();
             return new QueuedChange(
@@ -70,6 +63,18 @@ public final class PlacingQueue {
                     path,
                     Completion.inLog(isNew ? entry.revision() : entry.changed()),
                     isNew && entry.content() instanceof Content.File);
+        }
+
+        /// Sorts in log order. One change in the log may create or delete several levels of directories.
+        @Override
+        public int compareTo(QueuedChange other) {
+            int order = position.compareTo(other.position);
+            order = order != 0 ? order : Integer.compare(level(), other.level());
+            return order != 0 ? order : id.compareTo(other.id);
+        }
+
+        private int level() {
+            return entry == null ? -path.depth() : path.depth();
         }
     }
 
@@ -99,7 +104,7 @@ public final class PlacingQueue {
         List<QueuedChange> found = fresh.stream()
                 .filter(_ -> !isFromFolder && (isQuiet || !isSave))
                 .flatMap(id -> describe(id, commit, paths).stream())
-                .sorted(LOG_ORDER)
+                .sorted()
                 .toList();
         if (isSave) {
             hasNewSave |= saves.addAll(commit.touched()) && (isFromFolder || !isQuiet);
