@@ -7,12 +7,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// The current addresses of the members that authenticate with a TLS key. The member list contains only the
 /// address that each member had when it joined. Later addresses are stored only in this address book.
 /// Thread-safe.
 public final class AddressBook {
     private final Map<StoreId, Line> lines = new ConcurrentHashMap<>();
+    private final AtomicLong changes = new AtomicLong();
     private final Collection<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     /// @param since the version number of the address. The member increases this number whenever its address
@@ -21,6 +23,11 @@ public final class AddressBook {
 
     public Optional<Address> address(StoreId member) {
         return Optional.ofNullable(lines.get(member)).map(Line::address);
+    }
+
+    /// Returns a counter that increases with each change.
+    public long changes() {
+        return changes.get();
     }
 
     public Map<StoreId, Line> lines() {
@@ -35,6 +42,7 @@ public final class AddressBook {
         Line now = lines.merge(member, line, (old, given) -> given.since() >= old.since() ? given : old);
         boolean isChanged = !now.equals(before);
         if (isChanged) {
+            changes.incrementAndGet();
             listeners.forEach(Runnable::run);
         }
         return isChanged;

@@ -46,6 +46,11 @@ public record MemberList(
     }
 
     public static boolean has(List<Member> members, StoreId store) {
-        return members.stream().anyMatch(member -> member.store().equals(store));
+        for (Member member : members) {
+            if (member.store().equals(store)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -52,7 +52,7 @@ public final class KnownMembers implements Predicate<StoreId> {
                 && MemberList.has(logged.all(), identity.self().store());
         // A joining node first receives old log entries, which contain outdated member lists. Until the list
         // in its log includes the node itself, the node uses the list that it received when joining.
-        return identity.isJoiner() && !isIn ? identity.members() : logged.all();
+        return !isIn && identity.isJoiner() ? identity.members() : logged.all();
     }
 
     @Override

@@ -121,6 +121,11 @@ public final class RatisConsensus implements Consensus {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon(true).name("consensus-timer").factory());
 
+    /// The last result of [#members], which is needed for every message from a peer.
+    private volatile @Nullable Listed listed;
+
+    private record Listed(RaftConfiguration configuration, long addressChanges, MemberList members) {}
+
     private RatisConsensus(
             RatisConfig config,
             PeerPort port,
@@ -544,6 +549,16 @@ public final class RatisConsensus implements Consensus {
     @Override
     public MemberList members() {
         RaftConfiguration now = division.getRaftConf();
+        long addressChanges = port.addressChanges();
+        Listed known = listed;
+        if (known == null || known.configuration() != now || known.addressChanges() != addressChanges) {
+            known = new Listed(now, addressChanges, members(now));
+            listed = known;
+        }
+        return known.members();
+    }
+
+    private MemberList members(RaftConfiguration now) {
         Collection<RaftPeer> learners = now.getAllPeers(RaftPeerRole.LISTENER);
         return new MemberList(
                 now.getLogEntryIndex(),

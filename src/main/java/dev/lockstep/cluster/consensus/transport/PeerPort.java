@@ -159,6 +159,11 @@ public final class PeerPort implements PeerCalls {
                 .orElse(member);
     }
 
+    /// Returns a counter that increases whenever a result of [#whereNow] changes.
+    public long addressChanges() {
+        return book.changes();
+    }
+
     public @Nullable GrpcTlsConfig tls() {
         return tls;
     }
