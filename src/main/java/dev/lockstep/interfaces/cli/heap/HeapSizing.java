@@ -121,12 +121,10 @@ public final class HeapSizing {
 
     private void grow(MemoryPoolMXBean old) {
         isInBurst = true;
-        // The JVM accepts a size only as a ratio to the live data. Measuring it needs another full
-        // collection, which is skipped if the old generation has little garbage.
-        if (old.getUsage().getUsed() > liveBytes(old) / 2 * 3) {
-            System.gc();
-        }
-        collect(Math.clamp(100 - Math.ceilDiv(100 * old.getUsage().getUsed(), BURST_OLD_BYTES), 0, 99), 100);
+        // The JVM accepts a size only as a ratio to the live data. Measuring it would need another full collection.
+        long used = old.getUsage().getUsed();
+        long live = liveBytes(old) == 0 ? used : Math.min(used, liveBytes(old) / 2 * 3);
+        collect(Math.clamp(100 - Math.ceilDiv(100 * live, BURST_OLD_BYTES), 0, 99), 100);
     }
 
     private void limitGarbage(MemoryPoolMXBean old) {
