@@ -60,13 +60,15 @@ final class PathPermissions implements EntryPermissions {
 
     @Override
     public int setDirectoryBits(int bits) throws FolderException {
-        root.atPlace("set mode of", path, expected, (scratch, place, stamp) -> {
+        Stamp before = root.atPlace("set mode of", path, expected, (scratch, place, stamp) -> {
             if (stamp.kind() == Kind.DIRECTORY && stamp.directoryBits() != bits) {
                 setAllBits(scratch, place, stamp.withDirectoryBits(bits).mode(), path);
             }
-            return true;
+            return stamp;
         });
-        return root.atPlace("read mode of", path, expected, (_, _, stamp) -> stamp.directoryBits());
+        return before.directoryBits() == bits
+                ? bits
+                : root.atPlace("read mode of", path, expected, (_, _, stamp) -> stamp.directoryBits());
     }
 
     @Override

@@ -18,13 +18,21 @@ public final class LruCache<K, V> {
     private final ToIntFunction<K> keyBytes;
     private final ToIntFunction<V> valueBytes;
     private final SequencedMap<K, Cached<V>> values = new LinkedHashMap<>(16, 0.75f, true);
-    /// The values that the store does not have yet. They cannot be evicted.
+    /// The evicted values that the store does not have yet.
     private final Map<K, Cached<V>> unwritten = new HashMap<>();
 
     private long bytes;
 
+    /// The number of calls of [#written], plus one.
+    private long generation = 1;
+
+    /// The most recently used value. Callers often ask for one key object several times in a row.
+    private @Nullable Cached<V> last;
+    private @Nullable K lastKey;
+
     /// @param value null if the store does not have the key
-    private record Cached<V>(@Nullable V value, int bytes) {}
+    /// @param generation the [#generation] in which the value was put, or 0 if it was read from the store
+    private record Cached<V>(@Nullable V value, int bytes, long generation) {}
 
     public LruCache(
             Function<K, @Nullable V> store, int bytesMax, ToIntFunction<K> keyBytes, ToIntFunction<V> valueBytes) {
@@ -35,34 +43,55 @@ public final class LruCache<K, V> {
     }
 
     public @Nullable V get(K key) {
+        if (key == lastKey && last != null) {
+            return last.value();
+        }
         Cached<V> known = values.get(key);
-        known = known == null ? unwritten.get(key) : known;
-        return (known == null ? add(key, store.apply(key)) : known).value();
+        if (known == null) {
+            known = unwritten.get(key);
+            return known == null ? add(key, store.apply(key), 0).value() : known.value();
+        }
+        lastKey = key;
+        last = known;
+        return known.value();
     }
 
     /// Sets a value that the caller is going to write to the store. The value stays available until [#written].
     void put(K key, @Nullable V value) {
-        unwritten.put(key, add(key, value));
+        var _ = add(key, value, generation);
     }
 
     /// Records that the store now has all values that were passed to [#put].
     void written() {
+        generation++;
         unwritten.clear();
     }
 
     /// Caches a value that the caller has read from the store.
     void prime(K key, V value) {
-        var _ = add(key, value);
+        var _ = add(key, value, 0);
     }
 
-    private Cached<V> add(K key, @Nullable V value) {
+    private Cached<V> add(K key, @Nullable V value, long putIn) {
         Cached<V> added = new Cached<>(
-                value, OVERHEAD_BYTES + keyBytes.applyAsInt(key) + (value == null ? 0 : valueBytes.applyAsInt(value)));
+                value,
+                OVERHEAD_BYTES + keyBytes.applyAsInt(key) + (value == null ? 0 : valueBytes.applyAsInt(value)),
+                putIn);
+        lastKey = key;
+        last = added;
         Cached<V> before = values.put(key, added);
         bytes += added.bytes() - (before == null ? 0 : before.bytes());
         while (bytes > bytesMax) {
-            bytes -= values.pollFirstEntry().getValue().bytes();
+            evictOldest();
         }
         return added;
+    }
+
+    private void evictOldest() {
+        Map.Entry<K, Cached<V>> oldest = values.pollFirstEntry();
+        bytes -= oldest.getValue().bytes();
+        if (oldest.getValue().generation() == generation) {
+            unwritten.put(oldest.getKey(), oldest.getValue());
+        }
     }
 }

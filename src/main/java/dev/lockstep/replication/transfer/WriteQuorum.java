@@ -91,7 +91,7 @@ final class WriteQuorum {
             next = holders + expected < needed ? reserve.pollFirst() : null;
             if (next != null) {
                 expected++;
-            } else if (expected == 0) {
+            } else if (expected == 0 && !reached.isDone()) {
                 reached.completeExceptionally(new NoMajority(holders, voters, reasons));
             }
         }

@@ -226,18 +226,7 @@ public final class InotifyWatcher implements FolderWatch {
         noteIfEmpty();
         while (!isClosed()) {
             try {
-                List<Event> events = at.inotify().read(waitNanos(), () -> hasEvents = true);
-                List<Hint> hints = new ArrayList<>();
-                recent.forgetBefore(emptyNanos, System.nanoTime());
-                events.forEach(event -> take(event, hints));
-                if (events.isEmpty()) {
-                    flushUnpairedRenames(hints);
-                }
-                hints.forEach(sink);
-                hasEvents = !unpairedRenames.isEmpty() || at.tree().isAnyAdrift();
-                retryIfDegraded();
-                noteIfEmpty();
-                pauseDuringBurst(events, hints);
+                readEvents();
             } catch (FolderException | RuntimeException failure) {
                 if (!isClosed()) {
                     log.atError().setCause(failure).log("watching the folder failed; restarting the watch");
@@ -249,6 +238,25 @@ public final class InotifyWatcher implements FolderWatch {
         }
     }
 
+    private void readEvents() throws FolderException {
+        List<Event> events = at.inotify().read(waitNanos(), () -> hasEvents = true);
+        List<Hint> hints = new ArrayList<>();
+        recent.forgetBefore(emptyNanos, System.nanoTime());
+        int own = 0;
+        for (Event event : events) {
+            own += event.watch() == at.stagedWatch() ? 1 : 0;
+            take(event, hints);
+        }
+        if (events.isEmpty()) {
+            flushUnpairedRenames(hints);
+        }
+        hints.forEach(sink);
+        hasEvents = !unpairedRenames.isEmpty() || at.tree().isAnyAdrift();
+        retryIfDegraded();
+        noteIfEmpty();
+        pauseDuringBurst(events.size(), own, hints);
+    }
+
     private void noteIfEmpty() {
         long nowNanos = System.nanoTime();
         if (recent.isAnySince(emptyNanos)
@@ -258,11 +266,10 @@ public final class InotifyWatcher implements FolderWatch {
         }
     }
 
-    private void pauseDuringBurst(List<Event> events, List<Hint> hints) {
-        int staged = at.stagedWatch();
-        int own = (int) events.stream().filter(event -> event.watch() == staged).count();
-        long pauseNanos = bursts.pauseNanos(events.size(), own, hints, System.nanoTime());
-        if (pauseNanos > 0 && events.size() < Inotify.EVENTS_IN_FULL_READ && drains.isEmpty()) {
+    /// @param own how many of the events are about the staging directory
+    private void pauseDuringBurst(int events, int own, List<Hint> hints) {
+        long pauseNanos = bursts.pauseNanos(events, own, hints, System.nanoTime());
+        if (pauseNanos > 0 && events < Inotify.EVENTS_IN_FULL_READ && drains.isEmpty()) {
             LockSupport.parkNanos(pauseNanos);
         }
         bursts.resumed(System.nanoTime());

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 
 /// Remembers the paths that were recently scanned or listed, to detect races with the rename of a directory.
 ///
@@ -26,7 +27,18 @@ public final class RecentPaths {
     /// One access to a directory.
     ///
     /// @param isDeep whether the access covered everything below the path, or only its direct children
-    public record Look(RelativePath path, boolean isDeep) {}
+    public record Look(RelativePath path, boolean isDeep) {
+        /// Overridden for speed. The methods that Java generates for records are slow under the C1 compiler.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Look that && isDeep == that.isDeep && path.equals(that.path);
+        }
+
+        @Override
+        public int hashCode() {
+            return path.hashCode();
+        }
+    }
 
     public void add(Look look, long nowNanos) {
         if (looks.size() < PATHS_MAX) {
