@@ -39,12 +39,13 @@ public final class FolderIndex implements AutoCloseable {
     private static final byte BY_CONTENT = 'c';
     private static final byte SPARE = 's';
     private static final byte PROPOSAL = 'o';
-    /// The database key under which a clean shutdown stores the number of records, the total file size and the
-    /// [KeyCeilings]. They are not stored if the folder has hard links, or several local files for one catalog
-    /// entry. Every release removes the key at startup, and older ones store only its first numbers.
+    /// The database key under which a clean shutdown stores the number of records, the total file size, the
+    /// [KeyCeilings] and the start of the [NewNames]. They are not stored if the folder has hard links, or several
+    /// local files for one catalog entry. Every release removes the key at startup, and older ones store only its
+    /// first numbers.
     private static final byte[] RECORD_COUNT = {'n'};
 
-    private static final int RECORD_COUNT_BYTES = 2 * Long.BYTES + KeyCeilings.BYTES;
+    private static final int RECORD_COUNT_BYTES = 3 * Long.BYTES + KeyCeilings.BYTES;
     /// The key that is present once the owners that release 1.2 has left are repaired.
     private static final byte[] OWNERS_REPAIRED = {'r'};
 
@@ -70,13 +71,14 @@ public final class FolderIndex implements AutoCloseable {
 
     private @Nullable Workspace workspace;
     private final KeyCeilings ceilings = new KeyCeilings();
+    private final NewNames newNames = new NewNames();
     private final LruCache<Inode, IndexRecord> records = new LruCache<>(
             inode -> ceilings.mayInclude(inode) ? readRecord(inode) : null,
             10 * CACHE_PART_BYTES,
             _ -> Inode.HEAP_BYTES,
             IndexRecord::heapBytes);
     private final LruCache<DiskName, Inode> diskNames = new LruCache<>(
-            diskName -> readInode(diskNameKey(diskName)),
+            diskName -> newNames.mayInclude(diskName) ? readInode(diskNameKey(diskName)) : null,
             4 * CACHE_PART_BYTES,
             diskName -> 2 * Inode.HEAP_BYTES + diskName.name().heapBytes(),
             _ -> Inode.HEAP_BYTES);
@@ -108,14 +110,17 @@ public final class FolderIndex implements AutoCloseable {
                 entries++;
                 fileBytes += record.content().fileBytes();
                 ceilings.add(record);
+                newNames.add(record.diskName());
                 updateFlags(inode(key, 1), record.isSpare());
                 return true;
             });
+            newNames.begin(0);
         } else {
             ByteBuffer in = ByteBuffer.wrap(count);
             entries = in.getLong();
             fileBytes = in.getLong();
             ceilings.readFrom(in);
+            newNames.begin(in.getLong());
         }
         if (count != null) {
             write(List.of(new Write(RECORD_COUNT, null)));
@@ -141,6 +146,7 @@ public final class FolderIndex implements AutoCloseable {
         ByteBuffer count =
                 ByteBuffer.allocate(RECORD_COUNT_BYTES).putLong(entries).putLong(fileBytes);
         ceilings.writeTo(count);
+        count.putLong(newNames.latestBirthNanos());
         write(hasSpares || hasLinks ? List.of() : List.of(new Write(RECORD_COUNT, count.array())));
     }
 
@@ -216,6 +222,7 @@ public final class FolderIndex implements AutoCloseable {
     }
 
     private void setName(IndexRecord record, @Nullable Inode file) {
+        newNames.add(record.diskName());
         diskNames.put(record.diskName(), file);
         pending.add(new Write(diskNameKey(record.diskName()), file == null ? null : key(file)));
         if (record.content().isDirectory()) {

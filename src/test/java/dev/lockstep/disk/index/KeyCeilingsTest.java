@@ -56,6 +56,44 @@ final class KeyCeilingsTest {
                 .allSatisfy(file -> assertThat(index.record(file.inode())).isEqualTo(file));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyAbsentNamesInNewDirectoriesSkipTheStore(boolean isStoppedCleanly) {
+        IndexRecord old = file(1, 100).at(name(50, "old"));
+        IndexRecord added = file(2, 101).at(name(51, "added"));
+        FolderIndex before = new FolderIndex(store);
+        before.put(old);
+        if (isStoppedCleanly) {
+            before.close();
+        }
+        FolderIndex index = new FolderIndex(store);
+        index.put(added);
+        long operations = store.operations();
+
+        assertThat(index.at(name(51, "absent"))).isNull();
+        assertThat(store.operations()).isEqualTo(operations);
+        assertThat(index.at(old.diskName())).isEqualTo(old);
+        assertThat(new FolderIndex(store).at(added.diskName())).isEqualTo(added);
+    }
+
+    @Test
+    void namesInNewDirectoriesPassTheFilterAlsoAfterItWasFull() {
+        NewNames filter = new NewNames();
+        filter.begin(0);
+        List<DiskName> names = LongStream.range(0, 100_000)
+                .mapToObj(number -> name(1 + number / 100, "file" + number))
+                .toList();
+
+        names.forEach(filter::add);
+
+        assertThat(names).allMatch(filter::mayInclude);
+        assertThat(filter.mayInclude(name(2000, "absent"))).isFalse();
+    }
+
+    private static DiskName name(long directoryBirthNanos, String name) {
+        return new DiskName(new Inode(0, 7, ~directoryBirthNanos, 0), Name.of(name));
+    }
+
     private static IndexRecord file(long number, long birthNanos) {
         return new IndexRecord(
                 new EntryId(number),

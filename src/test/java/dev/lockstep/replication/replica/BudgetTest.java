@@ -114,7 +114,7 @@ final class BudgetTest {
         Work work = count(() -> hint(Hint.Cause.CLOSED));
 
         assertCommitted(SMALL_BYTES);
-        work.assertWithin(new Work(6.5, 5.5, 2.0, 1.0, 7.5, 54));
+        work.assertWithin(new Work(6.5, 2.5, 2.0, 1.0, 7.5, 48));
     }
 
     @RepeatedTest(2)
@@ -124,7 +124,7 @@ final class BudgetTest {
         Work work = count(() -> hint(Hint.Cause.CLOSED));
 
         assertCommitted(MEDIUM_BYTES);
-        work.assertWithin(new Work(7.5, 6.5, 1.0, 1.0, 7.5, 124));
+        work.assertWithin(new Work(7.5, 3.5, 1.0, 1.0, 7.5, 118));
     }
 
     @RepeatedTest(2)
@@ -174,7 +174,7 @@ final class BudgetTest {
                 path -> solo.replica().hint(new Hint.Moved(RelativePath.of(path + ".new"), RelativePath.of(path)))));
 
         assertCommitted(SMALL_BYTES);
-        work.assertWithin(new Work(13.5, 8.5, 3.0, 2.0, 13.5, 90));
+        work.assertWithin(new Work(13.5, 6.5, 3.0, 2.0, 13.5, 84));
     }
 
     @RepeatedTest(2)
@@ -206,7 +206,7 @@ final class BudgetTest {
                 .noneMatch(path -> solo.catalog
                         .read(view -> view.find(RelativePath.of(path)))
                         .isPresent());
-        work.assertWithin(new Work(6.5, 6.5, 0.0, 1.0, 7.5, 42));
+        work.assertWithin(new Work(6.5, 5.5, 0.0, 1.0, 7.5, 34));
     }
 
     @RepeatedTest(2)
@@ -219,7 +219,7 @@ final class BudgetTest {
         Work work = count(() -> commits.forEach(Runnable::run));
 
         assertThat(solo.files()).hasSize(FILES);
-        work.assertWithin(new Work(8.5, 4.5, 2.0, 0.0, 8.5, 42));
+        work.assertWithin(new Work(8.5, 1.5, 2.0, 0.0, 8.5, 40));
     }
 
     @RepeatedTest(2)
@@ -278,7 +278,7 @@ final class BudgetTest {
         Work work = count(() -> commits.forEach(Runnable::run));
 
         assertThat(solo.files().values()).hasSize(FILES).allMatch(text -> text.length() == SMALL_BYTES);
-        work.assertWithin(new Work(26.5, 5.5, 3.0, 0.0, 9.5, 60));
+        work.assertWithin(new Work(23.5, 4.5, 3.0, 0.0, 9.5, 60));
     }
 
     @RepeatedTest(2)
@@ -291,7 +291,7 @@ final class BudgetTest {
         assertThat(solo.files()).hasSize(FILES);
         assertThat(peer.sent()).isEqualTo(FILES);
         assertThat(peer.requests()).isLessThanOrEqualTo(FILES / 8);
-        work.assertWithin(new Work(13.5, 11.0, 1.0, 0.0, 5.5, 162));
+        work.assertWithin(new Work(13.5, 8.5, 1.0, 0.0, 5.5, 162));
     }
 
     private Work count(Runnable cause) throws IOException {
