@@ -442,7 +442,8 @@ public final class NativeFolderRoot implements FolderRoot {
     @Override
     public void mkdir(RelativePath path, int mode) throws FolderException {
         requirePermissionBits(mode);
-        act("make directory", SystemCall.MKDIRAT, path, mode & 0700);
+        act("make directory", SystemCall.MKDIRAT, path, mode);
+        // The umask may have removed bits.
         if (mode != (mode & 0700)) {
             chmod(path, mode);
         }

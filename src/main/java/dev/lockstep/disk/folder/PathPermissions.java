@@ -87,7 +87,11 @@ final class PathPermissions implements EntryPermissions {
         if (stamp.kind() == Kind.SYMLINK) {
             throw FolderException.of(Errno.LOOP, "set mode of", path);
         }
-        setAllBits(scratch, place, stamp.allowing(mode, null).mode(), path);
+        int all = stamp.allowing(mode, null).mode();
+        // A call without an effect would still cause an inotify event, and with it a scan.
+        if (all != stamp.mode()) {
+            setAllBits(scratch, place, all, path);
+        }
     }
 
     private static void setAllBits(Scratch scratch, int place, int all, RelativePath path) throws FolderException {

@@ -140,6 +140,9 @@ final class OwnerNumbersTest {
             solo.start();
             peerMakes("team", DIRECTORY, 02775, "+65534");
             solo.awaitSettled();
+            // The directory has inherited the bit, but the kernel clears it when a user outside the group changes the
+            // mode.
+            peerSets("team", new Attributes(02700, 0, "+65534", "+65534"));
             solo.stop();
             solo.start();
             assertThat(droppedBits()).containsExactly("team: the setgid bit is not set on this server");
