@@ -808,15 +808,15 @@ public final class CloseOrder {
 
     /// Returns the completed files and symlinks that still have to be proposed.
     ///
-    /// @param parked the files that the reconciler has not examined since the last call. Their state is looked
-    ///     up again only if they have been scanned in the meantime.
+    /// @param parked the files that the reconciler has not examined since the last call. Their state, like that
+    ///     of a proposed file, is looked up again only if they have been scanned in the meantime.
     public List<ClosedFile> waiting(Set<Inode> parked) {
         List<ClosedFile> waiting = new ArrayList<>();
         long nowNanos = clock.getAsLong();
         closed.values().removeIf(file -> {
             Item item = file.item;
-            boolean isKept =
-                    (item != null && parked.contains(item.inode()) && observation.isLatest(item)) || refresh(file);
+            boolean isWaiting = item != null && (file.isProposed ? isProposed(item) : parked.contains(item.inode()));
+            boolean isKept = (item != null && isWaiting && observation.isLatest(item)) || refresh(file);
             if (!isKept) {
                 drop(file, item == null ? null : observation.item(item.inode()));
             } else if (!file.isProposed) {
@@ -847,16 +847,18 @@ public final class CloseOrder {
             return false;
         }
         file.item = item;
-        file.isProposed = folder.undecided()
-                .agreed(item.inode())
-                .filter(agreed -> isAs(item, agreed))
-                .isPresent();
+        file.isProposed = isProposed(item);
         file.isNamed &= !(file.isProposed && item.isOpen());
         file.isNew = !folder.undecided().contains(item.diskName())
                 && !folder.undecided().contains(item.inode())
                 && index.record(item.inode()) == null
                 && index.at(item.diskName()) == null;
         return true;
+    }
+
+    private boolean isProposed(Item item) {
+        IndexRecord agreed = folder.undecided().agreed(item.inode()).orElse(null);
+        return agreed != null && isAs(item, agreed);
     }
 
     /// Returns whether the scanned version of the file is neither proposed nor recorded in the folder index.
