@@ -66,6 +66,7 @@ final class DatabaseSimulationTest {
         "811861, a plain file is durable before it gets an image in place",
         "812083, a database that was renamed over another one is recognized at once",
         "841115, a mark waits for the edition that has replaced an uncommitted database",
+        "851023, an empty file that has become a journal is not written again after a power loss",
         "882505, a new empty file is not mistaken for the ignore file after a power loss"
     })
     void choresThatOnceFailed(long seed, String rule) throws IOException, InterruptedException {

@@ -586,10 +586,21 @@ public final class AfterPowerLoss {
         }
         boolean mayBeRewritten = isChangedSince(record) && !isDurableAsCommitted(record);
         if (!hasExistedInThisRun(record)
+                && !hasBecomePart(record)
                 && (mayBeRewritten || isTouched(record.stamp()) || isDirectoryTouched(record))) {
             index.remove(record.inode());
             observation.refresh(record.inode());
         }
+    }
+
+    /// Returns whether an empty file seems to be missing only because a program has made it the journal of a database.
+    /// A journal is not replicated, and no other file can be written under its name.
+    private boolean hasBecomePart(IndexRecord record) {
+        RelativePath path = locations.path(record.diskName());
+        return path != null
+                && record.content() instanceof Content.File file
+                && file.sizeBytes() == 0
+                && Io.orElse(() -> kinds.live().wholeOf(path).isPresent(), false);
     }
 
     /// Returns whether the commits since the last checkpoint have only caught up with a file that was already
