@@ -33,7 +33,8 @@ final class DurabilityModel {
     ///
     /// @param lost the digest of the content that was last written
     /// @param isOfUser whether a simulated program had created, renamed or written the file without syncing it
-    record Damaged(Inode inode, Digest lost, boolean isOfUser) {}
+    /// @param isAsUserSynced see [Unsynced#isAsUserSynced]
+    record Damaged(Inode inode, Digest lost, boolean isOfUser, boolean isAsUserSynced) {}
 
     // --- recording changes before they are made ---
 
@@ -126,10 +127,11 @@ final class DurabilityModel {
         for (Inode file : unsynced) {
             Digest lost = Digest.of(Bytes.wrap(file.bytes));
             boolean isOfUser = file.isMadeByUser || file.isRenamedByUser || file.unsynced.isOfUser();
+            boolean isAsUserSynced = file.unsynced.isAsUserSynced();
             file.bytes = file.unsynced.remnant(random);
             synced(file);
             if (!Digest.of(Bytes.wrap(file.bytes)).equals(lost)) {
-                damaged.add(new Damaged(file, lost, isOfUser));
+                damaged.add(new Damaged(file, lost, isOfUser, isAsUserSynced));
             }
         }
         unsynced.clear();

@@ -1660,6 +1660,12 @@ final class FoundBySimulationTest {
     }
 
     @Test
+    void syncedTruncationIsAnEditIfThePowerLossUndoesTheNextWrite() {
+        Script script = ScriptWriter.write(890017, Soak.OPTIONS.withPowerLosses(true));
+        assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
+    }
+
+    @Test
     void fileArrivesAfterALongSeriesOfWriteErrors() {
         assertThat(Simulation.run(Soak.withAnyOptions(872225), snapshots, null).violations())
                 .isEmpty();

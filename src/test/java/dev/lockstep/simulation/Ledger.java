@@ -241,7 +241,7 @@ final class Ledger {
             boolean isRecorded = index.byContent(file.lost(), INDEX_LOOKS).stream()
                     .anyMatch(held -> isRecord(held.stamp(), file.inode().stamp()));
             boolean isIgnored = before.ignored().contains(file.inode());
-            boolean isSyncedEdit = isUncommittedEdit(machine, file.inode(), now);
+            boolean isSyncedEdit = isUncommittedEdit(machine, file, now);
             if (file.isOfUser() || isIgnored) {
                 written.computeIfAbsent(machine, _ -> new HashSet<>()).add(now);
             }
@@ -348,9 +348,12 @@ final class Ledger {
         }
     }
 
-    /// Returns whether the power loss rolled the file back to an earlier, uncommitted edit by a program.
-    private boolean isUncommittedEdit(SimulatedMachine machine, Inode inode, Digest now) {
-        return inode.bytes.length > 0 && isWrittenAt(machine, now) && !simulation.isCommitted(now);
+    /// Returns whether the power loss rolled the file back to an earlier, uncommitted edit by a program. An empty
+    /// file is such an edit only if the program's truncation was synced, and the timestamps show no later write.
+    private boolean isUncommittedEdit(SimulatedMachine machine, DurabilityModel.Damaged file, Digest now) {
+        return file.inode().bytes.length == 0
+                ? file.isAsUserSynced()
+                : isWrittenAt(machine, now) && !simulation.isCommitted(now);
     }
 
     /// Returns whether a record of the folder index still describes the file. If a program has touched the file

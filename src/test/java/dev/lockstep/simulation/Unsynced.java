@@ -15,11 +15,15 @@ final class Unsynced {
     /// The states of the file since its last sync, oldest first.
     private final List<Written> since = new ArrayList<>();
 
+    /// Whether a program wrote the synced content, and no node has written to the file since.
+    private boolean isDurableOfUser;
+
     /// The content of the file after a write or a truncation.
     private record Written(Bytes bytes, boolean isByUser) {}
 
     void written(byte[] bytes, boolean isByUser) {
         since.add(new Written(Bytes.wrap(bytes), isByUser));
+        isDurableOfUser &= isByUser;
     }
 
     int writes() {
@@ -35,7 +39,13 @@ final class Unsynced {
         return since.stream().anyMatch(Written::isByUser);
     }
 
+    /// Returns whether the file is exactly as a program had left it at the last sync, with no trace of a later write.
+    boolean isAsUserSynced() {
+        return since.isEmpty() && isDurableOfUser;
+    }
+
     void synced(byte[] bytes) {
+        isDurableOfUser = since.isEmpty() ? isDurableOfUser : since.getLast().isByUser();
         durable = Bytes.wrap(bytes);
         since.clear();
     }
