@@ -156,7 +156,7 @@ public final class Grants {
                 : narrowed(AccessList.of(wanted.mode()), chosen, owned).mode();
         boolean isSet = hasLists || getsLists
                 ? rights.setLists(mode, "")
-                : owned.kind() == Kind.DIRECTORY && owned.mode() == mode;
+                : (owned.kind() == Kind.DIRECTORY && owned.mode() == mode);
         if (!isSet) {
             rights.setMode(mode);
         }
