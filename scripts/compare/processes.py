@@ -63,16 +63,21 @@ def is_listening(port: int) -> bool:
         return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
-def other_processes() -> list[list[str]]:
-    """Returns the fields of /proc/PID/stat that follow the name, for each process except this one."""
+def read_of_others(name: str) -> list[str]:
+    """Returns the text of /proc/PID/NAME for each process except this one."""
     found = []
     for pid in os.listdir("/proc"):
         if pid.isdigit() and int(pid) != os.getpid():
             try:
-                found.append(Path("/proc", pid, "stat").read_text().rpartition(")")[2].split())
+                found.append(Path("/proc", pid, name).read_text())
             except (FileNotFoundError, ProcessLookupError):
                 continue  # The process has just exited.
     return found
+
+
+def other_processes() -> list[list[str]]:
+    """Returns the fields of /proc/PID/stat that follow the name, for each process except this one."""
+    return [stat.rpartition(")")[2].split() for stat in read_of_others("stat")]
 
 
 def children_cpu_seconds() -> float:
@@ -88,6 +93,12 @@ def cpu_seconds() -> float:
 
 def rss_bytes() -> int:
     return sum(int(fields[21]) for fields in other_processes()) * os.sysconf("SC_PAGE_SIZE")
+
+
+def private_bytes() -> int:
+    """Returns the anonymous memory of all other processes. The rest of their RSS is pages of files, which are shared."""
+    lines = "".join(read_of_others("smaps_rollup")).splitlines()
+    return sum(int(line.split()[1]) for line in lines if line.startswith("Anonymous:")) * 1024
 
 
 def loopback_bytes() -> int:

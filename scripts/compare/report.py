@@ -2,6 +2,8 @@
 import statistics
 from typing import TypedDict
 
+from workloads import LARGE_FILES, REST_SECONDS, WARM_UP_EDITS
+
 
 class Column(TypedDict):
     title: str
@@ -21,7 +23,8 @@ class Results(TypedDict):
 
 
 def labels(results: Results) -> dict[str, str]:
-    return {"edit": "overwriting a small file", "copy": f"copying {results['files']:,} files",
+    return {"edit": "overwriting a small file after the start", "warm": f"overwriting it after {WARM_UP_EDITS} more edits",
+            "copy": f"copying {results['files']:,} files",
             "update": "replacing a fifth of the files", "delete": "deleting the files",
             "large": f"copying a file of {results['large_mib']} MiB", "byte": "changing one byte in that file"}
 
@@ -49,18 +52,20 @@ def table(results: Results, heading: str, rows: dict[str, list[str]]) -> str:
 
 def markdown(results: Results) -> str:
     names, rounds = labels(results), len(results["systems"][0]["rounds"])
-    remarks = {"edit": " (median, maximum)", "byte": " (time, bytes sent)"}
-    second_keys = {"edit": ["edit_max_seconds"], "byte": ["byte_sent_bytes"]}
+    remarks = {"edit": " (median, maximum)", "warm": " (median, maximum)", "byte": " (time, bytes sent)"}
+    second_keys = {"edit": ["edit_max_seconds"], "warm": ["warm_max_seconds"], "byte": ["byte_sent_bytes"]}
     times, costs = {}, {}
     for name, label in names.items():
         times[label + remarks.get(name, "")] = [f"{name}_seconds", *second_keys.get(name, [])]
-        costs[f"CPU time for {label}" + (f" {results['edits']} times" if name == "edit" else "")] = [f"{name}_cpu_seconds"]
-    costs |= {"peak memory (RSS)": ["peak_rss_bytes"], "idle memory (RSS) after copying the files": ["idle_rss_bytes"]}
+        costs[f"CPU time for {label}" + (f", {results['edits']} times" if name in ("edit", "warm") else "")] = [f"{name}_cpu_seconds"]
+    costs |= {"peak memory (RSS)": ["peak_rss_bytes"], "idle memory (RSS) after copying the files": ["idle_rss_bytes"],
+              f"private memory {REST_SECONDS} s after copying the files": ["rested_private_bytes"]}
     return "\n\n".join([
         table(results, "time until both other folders have the change", times),
         table(results, "total of all three servers", costs),
         f"Measured on {results['date']} on one machine with {results['machine']}. "
         f"Each figure is {f'the median of {rounds} rounds' if rounds > 1 else 'from a single round'}. "
+        f"A round takes the median of {len(LARGE_FILES)} large files. "
         f"The {results['files']:,} files had {with_unit(results['tree_bytes'], 'bytes')} in total.",
         "\n".join(f"- {system['title']}: {system['setup']}." for system in results["systems"])])
 

@@ -7,7 +7,7 @@ import zlib
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from processes import Failure, children_cpu_seconds, cpu_seconds, loopback_bytes, output, rss_bytes, wait_until
+from processes import Failure, children_cpu_seconds, cpu_seconds, loopback_bytes, output, private_bytes, rss_bytes, wait_until
 from systems import System
 
 Figures = dict[str, float]  # Each key ends with its unit, for example "copy_cpu_seconds".
@@ -16,6 +16,10 @@ Check = Callable[[Path], bool]  # Returns whether a folder has one part of a cha
 MIB = 1 << 20
 REAL_FILES = Path("/usr/share")
 EDIT_PAUSE_SECONDS = 0.2
+WARM_UP_EDITS, WARM_UP_PAUSE_SECONDS = 500, 0.02
+# The time for a large file varies by a factor of two or three. Each file has other bytes, which no system can reuse.
+LARGE_FILES = ("large1", "large2", "large3")
+REST_SECONDS = 30
 POLL_SECONDS_MIN = 0.0005
 SAMPLE_SECONDS = 0.25
 IDLE_SECONDS, IDLE_CORES_MAX, IDLE_WAIT_SECONDS_MAX = 2, 0.2, 60
@@ -31,7 +35,7 @@ def real_files() -> Iterator[Path]:
 
 
 def prepare(inputs: Path, files: int, large_mib: int) -> int:
-    """Creates the tree, the new versions of a fifth of its files, and the large file. Returns the bytes of the tree."""
+    """Creates the tree, the new versions of a fifth of its files, and the large files. Returns the bytes of the tree."""
     sources = [path for _, path in zip(range(files), real_files())]
     if len(sources) < files:
         raise Failure(f"{REAL_FILES} has only {len(sources)} suitable files; pass a lower number with --files")
@@ -40,8 +44,9 @@ def prepare(inputs: Path, files: int, large_mib: int) -> int:
             copy = inputs / name / path.relative_to(REAL_FILES)
             copy.parent.mkdir(parents=True, exist_ok=True)
             copy.write_bytes(path.read_bytes() + suffix)
-    with (inputs / "large").open("wb") as large:
-        large.writelines(os.urandom(MIB) for _ in range(large_mib))
+    for name in LARGE_FILES:
+        with (inputs / name).open("wb") as large:
+            large.writelines(os.urandom(MIB) for _ in range(large_mib))
     return sum(path.stat().st_size for path in sources)
 
 
@@ -76,6 +81,7 @@ class Meter:
         self.figures: Figures = {"peak_rss_bytes": 0}
         self.next_sample = 0.0
         self.change_cpu_seconds = 0.0
+        self.arrived = time.monotonic()
 
     def workload(self, name: str, change: Callable[[Path], object], checks: Callable[[], list[Check]], times: int = 1) -> None:
         """The CPU time and the bytes count until the system is idle, so that postponed work is included."""
@@ -114,10 +120,10 @@ class Meter:
             return not missing
 
         wait_until(has_arrived, "a change to arrive", POLL_SECONDS_MIN)
-        seconds = time.monotonic() - start
+        self.arrived = time.monotonic()
         if any([command.wait() for command in commands]):
             raise Failure(f"{self.system.title} exited with an error")
-        return seconds
+        return self.arrived - start
 
     def sample_memory(self) -> None:
         if time.monotonic() >= self.next_sample:
@@ -138,11 +144,24 @@ class Meter:
         return samples[-1]
 
 
+def measure_large_file(meter: Meter, source: Path) -> Figures:
+    """Copies one large file, and changes a byte in it. Returns the figures of these two workloads."""
+    size = source.stat().st_size
+    new_byte = bytes([read_byte(source, size // 2)[0] ^ 1])
+
+    def change_byte(folder: Path) -> None:
+        with (folder / source.name).open("r+b") as large:
+            os.pwrite(large.fileno(), new_byte, size // 2)
+
+    meter.workload("large", lambda folder: output("cp", "--reflink=never", source, folder),
+                   lambda: [has_size(Path(source.name), size)])
+    meter.workload("byte", change_byte, lambda: [lambda folder: read_byte(folder / source.name, size // 2) == new_byte])
+    return {key: value for key, value in meter.figures.items() if key.startswith(("large_", "byte_"))}
+
+
 def run(system: System, inputs: Path, edits: int) -> Figures:
     meter = Meter(system)
     text = bytearray(b"x" * 1000)
-    middle = (inputs / "large").stat().st_size // 2
-    new_byte = bytes([read_byte(inputs / "large", middle)[0] ^ 1])
 
     def overwrite(folder: Path) -> None:
         text.extend(b"x")  # rsync skips a file that has the same size and was modified in the same second.
@@ -151,25 +170,26 @@ def run(system: System, inputs: Path, edits: int) -> Figures:
     def has_next_text() -> list[Check]:
         return [has_size(Path("small"), len(text) + 1)]
 
-    def change_byte(folder: Path) -> None:
-        with (folder / "large").open("r+b") as large:
-            os.pwrite(large.fileno(), new_byte, middle)
-
-    def wait_until_connected() -> None:
+    def settle() -> None:
         meter.replicate(overwrite, has_next_text())
         meter.wait_until_idle()
 
-    wait_until_connected()
+    settle()
     meter.workload("edit", overwrite, has_next_text, edits)
+    for _ in range(WARM_UP_EDITS):
+        overwrite(meter.origin)
+        time.sleep(WARM_UP_PAUSE_SECONDS)
+    settle()
+    meter.workload("warm", overwrite, has_next_text, edits)
     system.tune_for_bulk()
-    wait_until_connected()
+    settle()
     meter.workload("copy", lambda folder: output("cp", "-a", inputs / "tree", folder), lambda: has_tree(inputs / "tree"))
     meter.figures["idle_rss_bytes"] = rss_bytes()
+    time.sleep(max(0, meter.arrived + REST_SECONDS - time.monotonic()))
+    meter.figures["rested_private_bytes"] = private_bytes()
     meter.workload("update", lambda folder: output("cp", "-aT", inputs / "update", folder / "tree"),
                    lambda: has_tree(inputs / "update"))
     meter.workload("delete", lambda folder: output("rm", "-r", folder / "tree"),
                    lambda: [lambda folder: not (folder / "tree").exists()])
-    meter.workload("large", lambda folder: output("cp", "--reflink=never", inputs / "large", folder),
-                   lambda: [has_size(Path("large"), 2 * middle)])
-    meter.workload("byte", change_byte, lambda: [lambda folder: read_byte(folder / "large", middle) == new_byte])
-    return meter.figures
+    large = [measure_large_file(meter, inputs / name) for name in LARGE_FILES]
+    return meter.figures | {key: statistics.median(figures[key] for figures in large) for key in large[0]}
