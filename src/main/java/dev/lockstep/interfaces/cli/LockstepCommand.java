@@ -128,6 +128,7 @@ public final class LockstepCommand {
             ResumeCommand.class,
             BenchCommand.class,
             TrainCommand.class,
+            TrainCommandsCommand.class,
             DescribeCommand.class);
 
     private LockstepCommand() {}
@@ -165,6 +166,11 @@ public final class LockstepCommand {
             System.out.print(HelpTexts.first());
             System.exit(ExitCode.WRONG_USAGE);
         }
+        System.exit(execute(arguments));
+    }
+
+    /// Runs one command, and returns its exit status.
+    static int execute(String... arguments) {
         CommandLine line = commands(arguments);
         // Turn off picocli's `@file` expansion, because a file name may begin with @.
         line.setExpandAtFiles(false);
@@ -174,7 +180,7 @@ public final class LockstepCommand {
             failure.printStackTrace();
             return ExitCode.FAILED;
         });
-        System.exit(line.execute(arguments));
+        return line.execute(arguments);
     }
 
     private static int wrongUsage(CommandLine.ParameterException wrong) {

@@ -55,7 +55,7 @@ public record ConfigFile(Path path, Map<String, String> values) {
     public static ConfigFile read(Path path) throws InvalidConfiguration {
         String text;
         try {
-            text = TomlFile.read(path);
+            text = TomlFile.readWithoutCommentLines(path);
         } catch (IOException unreadable) {
             throw new InvalidConfiguration("cannot read the configuration file " + path
                     + (Files.exists(path) ? " as user " + System.getProperty("user.name") : "")

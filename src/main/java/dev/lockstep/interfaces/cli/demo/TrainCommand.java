@@ -150,10 +150,10 @@ public final class TrainCommand implements Callable<Integer> {
     /// to load than most commands take to run.
     private static void trainCommand(Path config) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(Jvm.COMMAND.training());
-        command.addAll(List.of("status", "--config", config.toString()));
+        command.addAll(List.of("train-commands", "--config", config.toString()));
         int code = new ProcessBuilder(command).inheritIO().start().waitFor();
         if (code != ExitCode.OK) {
-            throw new IOException("`lockstep status` exited with status " + code);
+            throw new IOException("`lockstep train-commands` exited with status " + code);
         }
     }
 

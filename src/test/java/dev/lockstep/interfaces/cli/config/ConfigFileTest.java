@@ -32,6 +32,21 @@ class ConfigFileTest {
     }
 
     @Test
+    void numberSignInsideAValueIsNotAComment() throws IOException, InvalidConfiguration {
+        Path path = Files.writeString(
+                directory.resolve("lockstep.toml"), "# it's \"mine\nid = \"a#b\" # c\nfolder = '''\n#d'''\n");
+
+        assertThat(ConfigFile.read(path).values()).isEqualTo(Map.of("id", "a#b", "folder", "#d"));
+    }
+
+    @Test
+    void errorNamesTheLineWithCommentsCounted() throws IOException {
+        Path path = Files.writeString(directory.resolve("lockstep.toml"), "# one\r\n#two\nfolder = /srv/a#b\n");
+
+        assertThatThrownBy(() -> ConfigFile.read(path)).hasMessageContainingAll("line 3", "folder = \"/srv/a#b\"");
+    }
+
+    @Test
     void savingASettingPreservesCommentsAndOtherSettings() throws IOException {
         Path path = directory.resolve("lockstep.toml");
         Files.writeString(path, "# mine\n#id = \"example\"\nid = \"old\"\nhistory-age = \"3d\"\n");
