@@ -3,6 +3,7 @@ package dev.lockstep.replication.materialize;
 import static dev.lockstep.replication.materialize.Materializer.changed;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.naming.DiscardedNames;
@@ -22,6 +23,9 @@ import dev.lockstep.replication.reconcile.Item;
 import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.scan.observed.Observation;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// Runs the reconciliation steps that rename files and directories. Only the control loop uses this class.
@@ -173,13 +177,25 @@ final class Moves {
         IndexRecord two = second.resumed(other.diskName(), other.attributes());
         index.put(one.intending(other.diskName(), one.attributes()));
         index.put(two.intending(item.diskName(), two.attributes()));
+        List<Carried> carried = new ArrayList<>();
+        for (Step.Move move : exchange.carried()) {
+            prepareCarrying(move, at, target).ifPresent(carried::add);
+        }
+        carried.forEach(
+                move -> index.put(move.base().intending(move.to(), move.base().attributes())));
         try {
             at.root().rename(at.path(), target.root(), target.path(), RenameMode.EXCHANGE);
         } catch (FolderException refused) {
             index.put(one);
             index.put(two);
+            carried.forEach(move -> index.put(move.base()));
             refused.rethrowUnless(Errno.OTHER_DEVICE, Errno.UNSUPPORTED);
             return setAside(other, other.diskName().directory(), target);
+        }
+        List<Carried> returned = new ArrayList<>();
+        List<Carried> stuck = new ArrayList<>();
+        for (Carried move : carried) {
+            (move.tryToMove() ? returned : stuck).add(move);
         }
         FailPoint.PLACING_MOVED.pass();
         // After an exchange, the last inotify event for the target name is MOVED_FROM, so other programs that
@@ -187,7 +203,47 @@ final class Moves {
         target.root().announce(target.path());
         moved(one, other.diskName());
         moved(two, item.diskName());
+        returned.forEach(move -> moved(move.base(), move.to()));
+        stuck.forEach(move -> index.put(move.base()));
         return new StepResult.Done();
+    }
+
+    /// A directory that an exchange takes from the path `kept` to the path `displaced`, and that has to return.
+    private record Carried(IndexRecord base, DiskName to, Location kept, Location displaced) {
+        /// If this fails, a later plan moves the directory, or reports the error.
+        boolean tryToMove() {
+            try {
+                displaced.root().rename(displaced.path(), kept.root(), kept.path(), RenameMode.NO_REPLACE);
+                return true;
+            } catch (FolderException refused) {
+                return false;
+            }
+        }
+    }
+
+    /// Returns empty if the move would not restore the directory's path after an exchange of `one` and `other`.
+    private Optional<Carried> prepareCarrying(Step.Move move, Location one, Location other) {
+        Item item = move.item();
+        IndexRecord record = index.record(item.inode());
+        Location from = locations.of(item.diskName());
+        Location to = locations.of(move.to());
+        if (record == null
+                || from == null
+                || to == null
+                || !(isAlike(from, one, to, other) || isAlike(from, other, to, one))
+                || locations.obstacle(move.to()) != null
+                || !Io.orElse(() -> isThere(item, from), false)) {
+            return Optional.empty();
+        }
+        return Optional.of(new Carried(record.resumed(item.diskName(), item.attributes()), move.to(), from, to));
+    }
+
+    /// Returns whether two locations have the same path below their directories.
+    private static boolean isAlike(Location first, Location aboveFirst, Location second, Location aboveSecond) {
+        return first.root().equals(aboveFirst.root())
+                && second.root().equals(aboveSecond.root())
+                && first.path().startsWith(aboveFirst.path())
+                && second.path().equals(aboveSecond.path().resolve(first.path().relativeTo(aboveFirst.path())));
     }
 
     /// Marks the file as missing if it is no longer where the scan observed it. Call this when a step has found

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Collects the steps that make the folder match the catalog, and orders them so that each name is free when a
 /// step needs it. No step renames a file over another file, so a rename cannot destroy data.
@@ -34,7 +35,7 @@ final class Arrangement {
 
     /// The steps that exchange two names. They run before all other steps, so that a new directory gets its name
     /// before any files are moved into it from the old directory.
-    private final List<Step> exchanges = new ArrayList<>();
+    private final List<Step.Exchange> exchanges = new ArrayList<>();
 
     /// The rotated log files that have to be renamed, by their target name.
     private final Map<DiskName, Item> rotated = new LinkedHashMap<>();
@@ -150,7 +151,7 @@ final class Arrangement {
                 && (trees.isAlive(occupant) || (isDeleted(occupant) && mayTakeNameOf(item, occupant)))
                 && used.add(occupant.inode())) {
             used.add(item.inode());
-            exchanges.add(new Step.Exchange(item, occupant, !trees.isAlive(occupant)));
+            exchanges.add(new Step.Exchange(item, occupant, !trees.isAlive(occupant), List.of()));
         }
     }
 
@@ -253,7 +254,7 @@ final class Arrangement {
     /// name of a deleted file, the deleted file is not removed yet, so that the two files can be exchanged.
     List<Step> steps() {
         rotate();
-        steps.addAll(0, exchanges);
+        addExchanges();
         Set<Inode> gone = new HashSet<>();
         removed.removeIf(item -> !Collections.disjoint(adopted, trees.above(item.diskName())));
         removed.sort(Comparator.comparingInt(
@@ -269,6 +270,43 @@ final class Arrangement {
             }
         }
         return steps;
+    }
+
+    /// Puts the exchanges first, and hands each of them the moves that it carries.
+    private void addExchanges() {
+        Map<Inode, List<Step.Move>> leaving = new HashMap<>();
+        for (Step step : exchanges.isEmpty() ? List.<Step>of() : steps) {
+            if (step instanceof Step.Move move && mayBeCarried(move)) {
+                trees.above(move.item().diskName())
+                        .forEach(directory -> leaving.computeIfAbsent(directory, _ -> new ArrayList<>())
+                                .add(move));
+            }
+        }
+        Set<Step> taken = new HashSet<>();
+        exchanges.replaceAll(exchange -> new Step.Exchange(
+                exchange.item(),
+                exchange.other(),
+                exchange.isOtherDeleted(),
+                Stream.concat(
+                                movesBetween(exchange.item(), exchange.other(), leaving),
+                                movesBetween(exchange.other(), exchange.item(), leaving))
+                        .filter(taken::add)
+                        .toList()));
+        steps.removeIf(taken::contains);
+        steps.addAll(0, exchanges);
+    }
+
+    /// In an ordered directory, each rename has to wait for its turn.
+    private boolean mayBeCarried(Step.Move move) {
+        Entry entry = trees.entryAt(move.to());
+        return entry != null
+                && entry.content().isDirectory()
+                && entry.name().equals(move.item().diskName().name())
+                && !placement.isInOrderedDirectory(entry);
+    }
+
+    private Stream<Step.Move> movesBetween(Item from, Item to, Map<Inode, List<Step.Move>> leaving) {
+        return leaving.getOrDefault(from.inode(), List.of()).stream().filter(move -> trees.isWithin(move.to(), to));
     }
 
     /// Returns whether removing a deleted file has to wait, because a directory above the file is about to be

@@ -76,7 +76,10 @@ public sealed interface Step {
 
     /// Exchanges the names of two files atomically. If the other file is deleted in the catalog, the exchange
     /// waits while a program has that file open for writing.
-    record Exchange(Item item, Item other, boolean isOtherDeleted) implements OnItem {}
+    ///
+    /// @param carried the subdirectories that keep their paths by going from one exchanged directory to the other.
+    ///     They are moved right after the exchange, because a program may create a missing directory again
+    record Exchange(Item item, Item other, boolean isOtherDeleted, List<Move> carried) implements OnItem {}
 
     /// Renames a file to a temporary name (see [DiskName#aside]) until its final name is free.
     record SetAside(Item item, Inode directory) implements OnItem {}

@@ -2,6 +2,7 @@ package dev.lockstep.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.base.failpoint.FailPoint;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Digest;
@@ -177,6 +178,37 @@ final class ReplacedFilesTest {
             solo.until(() -> Files.readString(file).equals("two"));
         });
         assertThat(last).containsOnlyKeys("a", "b").doesNotContainValue(Inotify.MOVED_FROM);
+    }
+
+    /// If its path were missing for longer, an application would create a new directory there.
+    @Test
+    void directoryThatKeepsItsPathInASwapIsMovedRightAfterTheExchange() throws Exception {
+        Files.createDirectories(solo.folder.resolve("app/data/uploads"));
+        Files.createDirectories(solo.folder.resolve("next/data"));
+        Files.writeString(solo.folder.resolve("next/index"), "new");
+        Path logo = Files.writeString(solo.folder.resolve("app/data/uploads/logo"), "logo");
+        solo.awaitSettled();
+        List<Boolean> hadLogo = new ArrayList<>();
+        FailPoint.observe(point -> {
+            if (point == FailPoint.PLACING_MOVED) {
+                hadLogo.add(Files.exists(logo));
+            }
+        });
+        try {
+            solo.peerCommits(new Change.Move(List.of(
+                    new Change.Relocation(solo.entry("app").id(), solo.entryPath("previous")),
+                    new Change.Relocation(solo.entry("next").id(), solo.entryPath("app")),
+                    new Change.Relocation(solo.entry("app/data/uploads").id(), solo.entryPath("next/data/uploads")))));
+            long logIndex = solo.logIndex();
+            solo.awaitSettled();
+            assertThat(solo.logIndex()).isEqualTo(logIndex);
+        } finally {
+            FailPoint.observe(null);
+        }
+
+        assertThat(hadLogo).containsOnly(true);
+        assertThat(solo.files()).containsEntry("app/index", "new").containsEntry("app/data/uploads/logo", "logo");
+        assertThat(solo.folder.resolve("previous/data")).isEmptyDirectory();
     }
 
     private interface Act {

@@ -88,7 +88,7 @@ final class DatabaseSteps {
                         || (DatabaseFiles.mayBeDatabase(by.content())
                                 && parts.recognition().isEnabled(at.path())
                                 && !filesAt(at.path()).companions().isEmpty());
-            case Step.Exchange(Item item, Item other, boolean _) ->
+            case Step.Exchange(Item item, Item other, boolean _, var _) ->
                 isDatabase(item, at.path())
                         || isDatabase(other, trees.observation().path(other.diskName()));
             case Step.Move _, Step.SetAside _, Step.Remove _ -> isDatabase(step.item(), at.path());
@@ -111,7 +111,7 @@ final class DatabaseSteps {
     StepResult run(Step.OnItem step, Location at, Io.Function<Step.OnItem, StepResult> plain) throws IOException {
         StepResult result = switch (step) {
             case Step.Replace(Item item, Entry by, boolean _) -> replace(item, by, filesAt(at.path()));
-            case Step.Exchange(Item item, Item other, boolean _) -> {
+            case Step.Exchange(Item item, Item other, boolean _, var _) -> {
                 StepResult first = close(item);
                 yield first == null ? close(other) : first;
             }

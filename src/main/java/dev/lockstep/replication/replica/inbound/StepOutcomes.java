@@ -107,9 +107,10 @@ public final class StepOutcomes {
                     compareOtherNames(item.inode());
                 } else if (step instanceof Step.Remove(Item item)) {
                     compareOtherNames(item.inode());
-                } else if (step instanceof Step.Exchange(Item item, Item other, var _)) {
+                } else if (step instanceof Step.Exchange(Item item, Item other, var _, var carried)) {
                     follow(item.inode());
                     follow(other.inode());
+                    carried.forEach(move -> follow(move.item().inode()));
                 } else if (key instanceof RetryKey.OfFile(Inode moved)) {
                     follow(moved);
                 }
