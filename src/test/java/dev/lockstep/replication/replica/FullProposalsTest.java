@@ -85,11 +85,12 @@ final class FullProposalsTest {
     }
 
     /// Proposes a new directory, with the precondition that certain files do not exist. `expected` is the number
-    /// of those files. Each of their paths is 600 directories deep, which makes the change large.
+    /// of those files. Each of them is in another directory, 600 levels deep, which makes the change large.
     private CompletableFuture<Optional<Outcome>> make(String name, int expected) {
-        EntryPath.Ancestor step = new EntryPath.Ancestor(EntryId.ROOT, Name.of("x".repeat(Name.BYTES_MAX)));
         List<Change.Expected> absent = IntStream.range(0, expected)
-                .mapToObj(number -> new EntryPath(Collections.nCopies(600, step), Name.of("f" + number)))
+                .mapToObj(number -> Name.of(Integer.toString(number).repeat(Name.BYTES_MAX)))
+                .map(directory -> new EntryPath.Ancestor(EntryId.ROOT, directory))
+                .map(step -> new EntryPath(Collections.nCopies(600, step), Name.of("f")))
                 .map(entryPath -> new Change.Expected(entryPath, Optional.empty(), Revision.NONE))
                 .toList();
         Change put = new Change.Put(
