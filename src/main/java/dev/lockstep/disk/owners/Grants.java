@@ -154,7 +154,7 @@ public final class Grants {
         int mode = chosen.equals(owned) && !Accounts.isReserved(owned.group())
                 ? wanted.mode() & Attributes.MODE_MASK
                 : narrowed(AccessList.of(wanted.mode()), chosen, owned).mode();
-        boolean isSet = hasLists || getsLists
+        boolean isSet = (hasLists || getsLists)
                 ? rights.setLists(mode, "")
                 : (owned.kind() == Kind.DIRECTORY && owned.mode() == mode);
         if (!isSet) {
