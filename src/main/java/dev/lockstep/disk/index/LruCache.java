@@ -26,7 +26,7 @@ public final class LruCache<K, V> {
     /// The number of calls of [#written], plus one.
     private long generation = 1;
 
-    /// The most recently used value. Callers often ask for one key object several times in a row.
+    /// The most recently used value. Callers often ask for one key several times in a row.
     private @Nullable Cached<V> last;
     private @Nullable K lastKey;
 
@@ -43,7 +43,7 @@ public final class LruCache<K, V> {
     }
 
     public @Nullable V get(K key) {
-        if (key == lastKey && last != null) {
+        if (last != null && key.equals(lastKey)) {
             return last.value();
         }
         Cached<V> known = values.get(key);
