@@ -2,7 +2,10 @@ package dev.lockstep.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.base.model.Attributes;
+import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.RelativePath;
+import dev.lockstep.base.model.Revision;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.InlineContents;
@@ -18,8 +21,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.stream.Gatherers;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +89,50 @@ final class ScalingTest {
         int small = liveObjectsWithBacklog(home.resolve("small"), FILES / 4);
         int large = liveObjectsWithBacklog(home.resolve("large"), 10 * FILES / 4);
         assertThat(large).isLessThan(2 * small);
+    }
+
+    /// A returning member applies the log before it writes to its folder.
+    @Test
+    void heapUsageDoesNotGrowWhileTheCatalogCatchesUp(@TempDir Path home) throws Exception {
+        for (int inCommit : new int[] {1, 20}) {
+            int small = liveObjectsBeforeTheFirstTurn(home.resolve("small" + inCommit), FILES / 4, inCommit);
+            int large = liveObjectsBeforeTheFirstTurn(home.resolve("large" + inCommit), 10 * FILES / 4, inCommit);
+            assertThat(large).as("with %d changes in each commit", inCommit).isLessThan(2 * small);
+        }
+    }
+
+    private static int liveObjectsBeforeTheFirstTurn(Path home, int files, int inCommit) throws Exception {
+        SoloFolder solo = new SoloFolder(home);
+        try {
+            solo.thresholds = new FolderReplica.Thresholds(true, Duration.ofHours(1), 128, 128 << 12);
+            solo.launchAfterKill();
+            LongAccumulator live = new LongAccumulator(Math::max, 0);
+            for (List<String> paths : PeerFiles.paths("uploads", files, IN_DIRECTORY).stream()
+                    .gather(Gatherers.windowFixed(inCommit))
+                    .toList()) {
+                solo.peerCommits(
+                        paths.stream()
+                                .<Change>map(path -> new Change.Put(
+                                        solo.entryPath(path),
+                                        Optional.empty(),
+                                        Revision.NONE,
+                                        SoloFolder.file("text"),
+                                        new Attributes(0644, 0)))
+                                .toList(),
+                        "text");
+                solo.pass(Duration.ofMillis(1));
+                if (solo.logIndex() * inCommit % 20 == 0) {
+                    live.accumulate(LiveObjects.from(solo.replica(), NOT_COUNTED));
+                }
+            }
+            assertThat(solo.files()).isEmpty();
+            solo.replica().caughtUp();
+            solo.answer(solo.replica().placed(solo.logIndex(), Set.of()));
+            assertThat(solo.files()).hasSize(files);
+            return live.intValue();
+        } finally {
+            solo.close();
+        }
     }
 
     private static int liveObjectsWithBacklog(Path home, int files) throws Exception {

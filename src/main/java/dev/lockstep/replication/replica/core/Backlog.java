@@ -4,7 +4,6 @@ import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
-import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.cluster.catalog.Applied;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.index.Cursor;
@@ -34,9 +33,6 @@ public final class Backlog {
     /// The estimated memory that one committed change occupies until it is written to the folder, excluding the
     /// file content.
     public static final int ENTRY_BYTES = 1024;
-    /// The maximum number of committed changes that may wait for the control loop. Beyond this number, applying
-    /// the Raft log blocks.
-    public static final int ADMITTED_CHANGES_MAX = HeapBudget.COMMITS.bytes() / ENTRY_BYTES;
 
     private final Catalog catalog;
     private final FolderIndex index;
@@ -452,7 +448,7 @@ public final class Backlog {
     /// that the commit has changed, so that reconciliation does not have to read them again.
     public void handled(Applied commit) {
         boolean isNext = commit.logIndex() > handledIndex && isInCatalog(commit);
-        if (!isNext || committed.size() > ADMITTED_CHANGES_MAX) {
+        if (!isNext || committed.size() > windowMax) {
             handled(commit.logIndex());
             return;
         }

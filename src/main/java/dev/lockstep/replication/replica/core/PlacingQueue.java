@@ -205,6 +205,12 @@ public final class PlacingQueue {
         return change != null;
     }
 
+    /// Forgets an entry that leaves the window, so that the queue is never larger than the window.
+    public void forget(EntryId id) {
+        boolean _ = release(id);
+        saves.remove(id);
+    }
+
     /// Returns the queued files that the ordering rules have to know. For later files, the earliest new content
     /// of each directory and node is enough. A deletion may also have to wait for any skipped version.
     public List<QueuedChange> predecessors(boolean ofDeletion) {

@@ -201,6 +201,7 @@ public final class BacklogWindow implements TurnTaker {
                 : trees.agreed().orderedKey(id);
         Optional<RemoteChange.Since> since = Optional.ofNullable(incoming.since(id));
         steps.forget(id);
+        backlog.queue().forget(id);
         backlog.dropFilesOf(id);
         return new DeferredEntries.Deferred(position, since, followers, ordered, refusal);
     }
