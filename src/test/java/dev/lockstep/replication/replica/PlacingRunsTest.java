@@ -15,6 +15,7 @@ import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
+import dev.lockstep.replication.replica.core.Backlog;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -28,6 +29,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -235,6 +239,66 @@ final class PlacingRunsTest {
         assertThat(solo.names("history")).isEmpty();
         solo.awaitSettled();
         assertThat(solo.files()).hasSize(3 + files);
+    }
+
+    /// A program that rewrites one file after another causes a small commit for each of them.
+    @Test
+    void smallCommitsThatPileUpArePlacedInRuns() throws IOException {
+        int files = 3000;
+        AtomicInteger plannedMax = new AtomicInteger();
+        Backlog backlog = solo.replica().paths().trees().backlog();
+        solo.aroundTurn = turn -> {
+            plannedMax.accumulateAndGet(
+                    (int) backlog.incoming().size() - backlog.queue().size(), Math::max);
+            turn.run();
+        };
+        try (var _ = FileChannel.open(solo.folder.resolve("edited"), StandardOpenOption.WRITE)) {
+            solo.peerEdits("edited", "new");
+            solo.pass(Duration.ofSeconds(1));
+            slowDown();
+
+            IntStream.range(0, files).forEach(i -> solo.peerCreates("old/" + i, "new"));
+            solo.until(() -> solo.status().toPlace() == 1);
+        }
+
+        assertThat(solo.files()).hasSize(3 + files);
+        assertThat(plannedMax).hasValueLessThan(files / 2);
+    }
+
+    @Test
+    void savesBesideBulkWorkDoNotMakeATurnLong() throws IOException {
+        solo.peerMakesDirectory("notes");
+        solo.awaitSettled();
+        slowDown();
+        long begunNanos = solo.nowNanos();
+        AtomicLong longestNanos = new AtomicLong();
+        AtomicBoolean areSaved = new AtomicBoolean();
+        solo.aroundTurn = turn -> {
+            long beforeNanos = solo.nowNanos();
+            turn.run();
+            longestNanos.accumulateAndGet(solo.nowNanos() - beforeNanos, Math::max);
+            if (solo.nowNanos() - begunNanos > Duration.ofSeconds(3).toNanos() && !areSaved.getAndSet(true)) {
+                IntStream.range(0, 250).forEach(i -> solo.peerCreates("notes/" + i, "new"));
+            }
+        };
+
+        IntStream.range(0, 1500)
+                .mapToObj(i -> put("old/" + i, "new"))
+                .gather(Gatherers.windowFixed(100))
+                .forEach(changes -> solo.peerCommits(changes, "new"));
+        solo.awaitSettled();
+
+        assertThat(solo.files()).hasSize(3 + 1500 + 250);
+        assertThat(Duration.ofNanos(longestNanos.get())).isLessThan(Duration.ofSeconds(2));
+    }
+
+    /// Makes each written file take 10 ms.
+    private void slowDown() {
+        FailPoint.observe(point -> {
+            if (point == FailPoint.STAGING_WRITTEN) {
+                solo.spend(Duration.ofMillis(10));
+            }
+        });
     }
 
     private Change put(String path, String text) {

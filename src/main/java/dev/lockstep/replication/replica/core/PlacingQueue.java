@@ -100,7 +100,7 @@ public final class PlacingQueue {
                 .filter(id -> incoming.indexBefore(id) == commit.logIndex() - 1)
                 .toList();
         boolean isQuiet = incoming.size() == size() + fresh.size() && (size() == 0 || bulkSinceNanos.isEmpty());
-        boolean isSave = commit.touched().size() <= Math.min(SAVES_MAX, sliceMax);
+        boolean isSave = commit.touched().size() <= Math.min(SAVES_MAX, sliceMax) && !haveSavesPiledUp();
         List<QueuedChange> found = fresh.stream()
                 .filter(_ -> !isFromFolder && (isQuiet || !isSave))
                 .flatMap(id -> describe(id, commit, paths).stream())
@@ -117,6 +117,14 @@ public final class PlacingQueue {
                     .filter(change -> isQuiet || bulk.contains(change.path(), nowNanos))
                     .forEach(this::add);
         }
+    }
+
+    /// A program that rewrites one file after another causes bulk work that consists of small commits.
+    private boolean haveSavesPiledUp() {
+        if (saves.size() >= sliceMax) {
+            saves.retainAll(incoming.window());
+        }
+        return saves.size() >= sliceMax;
     }
 
     /// Returns whether the commit may have given a name to another entry. Such a name must be filled without a delay.

@@ -162,6 +162,8 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         private boolean isAny;
         private int writes;
         private boolean isExhausted;
+        /// Saves beside bulk work may use as much again.
+        private boolean isExhaustedForSaves;
 
         private Placing(PlacingOrder.Pass pass) {
             this.pass = pass;
@@ -194,8 +196,13 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
 
         private void countWrite() {
             writes++;
-            isExhausted = writes * PLANS_PER_WINDOW >= backlog.windowMax()
-                    || (writes >= WRITES_MIN && pass.elapsedNanos() > WRITING_NANOS_MAX);
+            isExhausted = hasUsed(1);
+            isExhaustedForSaves = hasUsed(2);
+        }
+
+        private boolean hasUsed(int plans) {
+            return writes * PLANS_PER_WINDOW >= plans * backlog.windowMax()
+                    || (writes >= plans * WRITES_MIN && pass.elapsedNanos() > plans * WRITING_NANOS_MAX);
         }
 
         private void runUnordered(Step step) {
@@ -275,8 +282,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
                         step,
                         wasChanged && !retries.isExplained(key) ? HoldReason.LOCAL_CHANGE : retries.obstacle(key));
             }
-            if ((change.pace() != PendingChange.Pace.BESIDE_BULK_COPY
-                            || writes * PLANS_PER_WINDOW >= 2 * backlog.windowMax())
+            if ((change.pace() != PendingChange.Pace.BESIDE_BULK_COPY || isExhaustedForSaves)
                     && isLeftForNextPlan(step)) {
                 return Optional.of(HoldReason.NEXT_PLAN);
             }
