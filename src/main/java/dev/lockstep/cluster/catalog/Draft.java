@@ -48,10 +48,13 @@ final class Draft {
     /// Caches [#directoryPath] until a directory is moved or removed.
     private final Map<EntryId, RelativePath> directoryPaths = new HashMap<>();
 
-    private NavigableMap<EntryId, Optional<Entry>> entries = new TreeMap<>();
-    private NavigableMap<CatalogName, Optional<EntryId>> links = new TreeMap<>();
-    private List<Applied.Superseded> superseded = new ArrayList<>();
-    private List<HistoryStep> steps = new ArrayList<>();
+    private final NavigableMap<EntryId, Optional<Entry>> entries = new TreeMap<>();
+    private final NavigableMap<CatalogName, Optional<EntryId>> links = new TreeMap<>();
+    /// For each change of `entries` and `links`, the action that takes it back.
+    private final List<Runnable> undoings = new ArrayList<>();
+
+    private final List<Applied.Superseded> superseded = new ArrayList<>();
+    private final List<HistoryStep> steps = new ArrayList<>();
     private final List<EntryId> finished = new ArrayList<>();
     private Revision now = Revision.NONE;
     private Set<Change.Mark> marks = Set.of();
@@ -143,15 +146,20 @@ final class Draft {
         noteStep(old, entry, HistoryRecord.What.DELETED);
         set(entry, Optional.of(entry), old != null && !isLinked);
         if (!isLinked) {
-            links.put(name, Optional.of(entry.id()));
+            change(links, name, Optional.of(entry.id()));
         }
     }
 
     private void set(Entry entry, Optional<Entry> state, boolean hasLeftName) {
-        entries.put(entry.id(), state);
+        change(entries, entry.id(), state);
         if (hasLeftName && entry.content().isDirectory()) {
             directoryPaths.clear();
         }
+    }
+
+    private <K, V> void change(Map<K, V> map, K key, V value) {
+        V old = map.put(key, value);
+        undoings.add(old == null ? () -> map.remove(key) : () -> map.put(key, old));
     }
 
     /// Frees the name of an entry. The entry has no name until [#put] is called for it.
@@ -162,7 +170,7 @@ final class Draft {
         // A move of several entries may already have given this entry's old name to another entry. Do not free
         // the name then.
         if (resident != null && resident.id().equals(entry.id())) {
-            links.put(catalogName, Optional.empty());
+            change(links, catalogName, Optional.empty());
         }
     }
 
@@ -209,19 +217,19 @@ final class Draft {
 
     /// Runs `attempt`, and rolls its changes back if it returns false.
     boolean attempt(BooleanSupplier attempt) {
-        NavigableMap<EntryId, Optional<Entry>> entriesBefore = new TreeMap<>(entries);
-        NavigableMap<CatalogName, Optional<EntryId>> linksBefore = new TreeMap<>(links);
-        List<Applied.Superseded> supersededBefore = new ArrayList<>(superseded);
-        List<HistoryStep> stepsBefore = new ArrayList<>(steps);
+        int undoingsBefore = undoings.size();
+        int supersededBefore = superseded.size();
+        int stepsBefore = steps.size();
         EntryId nextIdBefore = nextId;
         if (attempt.getAsBoolean()) {
             return true;
         }
-        entries = entriesBefore;
+        while (undoings.size() > undoingsBefore) {
+            undoings.removeLast().run();
+        }
         directoryPaths.clear();
-        links = linksBefore;
-        superseded = supersededBefore;
-        steps = stepsBefore;
+        superseded.subList(supersededBefore, superseded.size()).clear();
+        steps.subList(stepsBefore, steps.size()).clear();
         nextId = nextIdBefore;
         return false;
     }
