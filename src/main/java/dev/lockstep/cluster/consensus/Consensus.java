@@ -35,6 +35,9 @@ public interface Consensus extends AutoCloseable {
     /// @return whether the entries and snapshots have been deleted
     boolean discardUpTo(long logIndex) throws IOException;
 
+    /// Drops applied log entries from memory, as far as they can be read from disk again.
+    default void dropCachedEntries() {}
+
     ConsensusStatus status();
 
     MemberList members();

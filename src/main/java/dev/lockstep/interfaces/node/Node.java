@@ -170,6 +170,11 @@ public final class Node implements AutoCloseable {
         run.life().fail(cause);
     }
 
+    /// Gives up the memory that only a burst of changes needs.
+    public void dropCaches() {
+        consensus.dropCachedEntries();
+    }
+
     /// Returns whether a node failed because it was removed from its cluster. In that case the node's disk is
     /// healthy, so the node can shut down cleanly.
     public static boolean isRemoval(Throwable cause) {

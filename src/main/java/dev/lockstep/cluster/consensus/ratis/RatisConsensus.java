@@ -591,6 +591,12 @@ public final class RatisConsensus implements Consensus {
     }
 
     @Override
+    public void dropCachedEntries() {
+        RatisInternals.evictClosedSegments(
+                division.getRaftLog(), division.getInfo().getLastAppliedIndex());
+    }
+
+    @Override
     public ConsensusStatus status() {
         return RatisStatus.of(division, leader());
     }

@@ -6,6 +6,8 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
@@ -24,9 +26,9 @@ public final class HeapSizing {
     /// single collection can take as long.
     private static final long BURST_COLLECTING_MILLIS = 30;
 
-    /// The capacity of the old generation in a burst. The JVM makes the young generation half as large, which is
-    /// the purpose of this value. The unused part of the old generation is not resident.
-    private static final long BURST_OLD_BYTES = 192L << 20;
+    /// The capacity of the old generation in a burst. The JVM makes the young generation a quarter as large, which
+    /// is the purpose of this value. The unused part of the old generation is not resident.
+    private static final long BURST_OLD_BYTES = 384L << 20;
 
     /// A burst is over after this many checks without a collection, even if the process is not idle.
     private static final int CALM_CHECKS = 30;
@@ -38,10 +40,14 @@ public final class HeapSizing {
     private static final int IDLE_FREE_PERCENT = 15;
     private static final long GROWTH_BYTES_MIN = 8 << 20;
 
+    /// A larger heap may belong to work that only looks idle. It is shrunk again, with pauses that double.
+    private static final long RESTING_BYTES_USUAL = 64 << 20;
+
     private final Optional<MemoryPoolMXBean> oldGeneration = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getName().equals("Tenured Gen"))
             .findAny();
 
+    private final List<Runnable> droppers = new ArrayList<>();
     private final long promotedBytes;
     private final boolean growsInBursts;
 
@@ -52,6 +58,8 @@ public final class HeapSizing {
     private long collections;
     private Duration usedCpu = Duration.ZERO;
     private long restingBytes;
+    private long lastCheckWithShrinking;
+    private long pauseChecks;
     private boolean isInBurst;
 
     /// @param promotedBytes between two full collections, the old generation may double, or grow by this amount
@@ -72,6 +80,24 @@ public final class HeapSizing {
     /// closely.
     public static Periodic startForMirror(Consumer<Throwable> failed) {
         return new HeapSizing(16L << 20, false).startLoop(failed);
+    }
+
+    /// A task that is no longer run once it has been closed.
+    public interface Registration extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /// Has a node drop its caches whenever the heap is about to shrink.
+    public static Registration beforeShrinking(Runnable dropCaches) {
+        synchronized (OF_NODES) {
+            OF_NODES.droppers.add(dropCaches);
+        }
+        return () -> {
+            synchronized (OF_NODES) {
+                OF_NODES.droppers.remove(dropCaches);
+            }
+        };
     }
 
     private Periodic startLoop(Consumer<Throwable> failed) {
@@ -113,7 +139,11 @@ public final class HeapSizing {
     private void shrink() {
         isInBurst = false;
         Runtime runtime = Runtime.getRuntime();
-        if (runtime.totalMemory() - restingBytes > GROWTH_BYTES_MIN) {
+        boolean hasGrown = runtime.totalMemory() - restingBytes > GROWTH_BYTES_MIN;
+        if (hasGrown || (restingBytes > RESTING_BYTES_USUAL && checks - lastCheckWithShrinking >= pauseChecks)) {
+            lastCheckWithShrinking = checks;
+            pauseChecks = hasGrown ? IDLE_CHECKS : 2 * pauseChecks;
+            droppers.forEach(Runnable::run);
             collect(0, IDLE_FREE_PERCENT);
             restingBytes = runtime.totalMemory();
         }

@@ -151,6 +151,7 @@ public final class NodeRun {
         ExitReason.remove(config.state());
         try (Periodic _ = HeapSizing.start(failed);
                 Node node = Node.start(config, board::count, LogFormat::tell, failed);
+                var _ = HeapSizing.beforeShrinking(node::dropCaches);
                 ApiServer api = ApiServer.start(config.http(), https, node, isFirst, board)) {
             node.announceApi(api.address());
 

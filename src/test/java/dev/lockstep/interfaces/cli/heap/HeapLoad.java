@@ -3,6 +3,7 @@ package dev.lockstep.interfaces.cli.heap;
 import dev.lockstep.base.periodic.Periodic;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
+import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -22,9 +23,7 @@ final class HeapLoad {
     static void main() {
         try (Periodic _ = HeapSizing.start(Throwable::printStackTrace)) {
             burst();
-            while (Runtime.getRuntime().totalMemory() >> 20 > RESTING_MB) {
-                LockSupport.parkNanos(PAUSE.multipliedBy(10).toNanos());
-            }
+            awaitHeap(RESTING_MB);
         }
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
             if (pool.getName().equals("Tenured Gen")) {
@@ -41,6 +40,15 @@ final class HeapLoad {
                 queue.remove();
             }
             LockSupport.parkNanos(PAUSE.toNanos());
+        }
+        // Work that waits for a slow link looks idle, but still needs its memory.
+        awaitHeap(2 * LIVE_MB);
+        Reference.reachabilityFence(queue);
+    }
+
+    private static void awaitHeap(int megabytesMax) {
+        while (Runtime.getRuntime().totalMemory() >> 20 > megabytesMax) {
+            LockSupport.parkNanos(PAUSE.multipliedBy(10).toNanos());
         }
     }
 }

@@ -64,6 +64,7 @@ public final class RatisInternals {
     private static final Method HAS_ENTRIES = method(LogSegment.class, "hasEntries");
     private static final Field WRITER = field(SegmentedRaftLog.class, "fileLogWorker");
     private static final Field WRITER_QUEUE = field(WRITER.getType(), "queue");
+    private static final Method GET_EVICTABLE_INDEX = method(WRITER.getType(), "getSafeCacheEvictIndex");
     private static final Method CLOSE_SEGMENT = method(WRITER.getType(), "closeLogSegment", LogSegment.class);
 
     private RatisInternals() {}
@@ -146,6 +147,13 @@ public final class RatisInternals {
     /// Drops the applied segments that end at or before `lastIndex` from memory.
     public static void evictSegments(RaftLog log, long lastIndex, long appliedIndex) {
         call(EVICT, call(GET_CACHE, log), null, lastIndex, appliedIndex);
+    }
+
+    /// Drops the applied segments from memory whose files are complete. Ratis itself evicts only from a full cache.
+    public static void evictClosedSegments(RaftLog log, long appliedIndex) {
+        try (var _ = ((SegmentedRaftLog) log).writeLock()) {
+            evictSegments(log, (long) call(GET_EVICTABLE_INDEX, get(WRITER, log)), appliedIndex);
+        }
     }
 
     /// Ends the thread that evicts segments. A closing log would wait for it while holding a lock that it needs.

@@ -21,11 +21,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/// Tests that a long log does not stay in memory after it has been replayed.
+/// Tests that a long log does not stay in memory after it has been applied.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 final class ReplayedSegmentsIT {
     private static final int ENTRIES = 300;
     private static final int AT_ONCE = 50;
+    private static final Bytes COMMAND = Bytes.utf8("x".repeat(1000));
 
     @TempDir
     private Path directory;
@@ -34,24 +35,10 @@ final class ReplayedSegmentsIT {
     void raftLogSegmentsAreDroppedFromMemoryAfterBeingReplayed() throws Exception {
         try (RatisCluster cluster = new RatisCluster(directory, 100_000)) {
             startAll(cluster);
-            Bytes command = Bytes.utf8("x".repeat(1000));
-            Member one = cluster.founders().getFirst();
-            cluster.proposeUntilCommitted(one, command);
-            // The loop checks the applied index instead of counting proposals, because some proposals may fail on
-            // a busy machine.
-            while (cluster.state(one).appliedIndex() < ENTRIES) {
-                List<CompletableFuture<Long>> proposals = Stream.generate(
-                                () -> cluster.log(one).propose(command))
-                        .limit(AT_ONCE)
-                        .toList();
-                cluster.awaitEnded("the proposals", proposals);
-            }
+            fill(cluster, cluster.founders().getFirst());
             // The test restarts a follower. Ratis drops old segments from memory only when it closes a segment,
             // and a follower closes no segment when it returns to the same leader.
-            Member back = cluster.founders().stream()
-                    .filter(member -> cluster.log(member).status().role() != ConsensusStatus.RaftRole.LEADER)
-                    .findFirst()
-                    .orElseThrow();
+            Member back = follower(cluster);
             cluster.proposeToAll("the last one");
             cluster.stop(back);
             long replayed = ReplayedSegments.lastIndex(cluster.directory(back).resolve("current"));
@@ -59,11 +46,57 @@ final class ReplayedSegmentsIT {
             cluster.await("all entries are applied", () -> cluster.state(back).appliedIndex() >= ENTRIES);
             RaftLog log = ((RatisConsensus) cluster.log(back)).division.getRaftLog();
             assertThat(segments(log, replayed)).hasSizeGreaterThan(50);
-            cluster.proposeUntilCommitted(back, command);
+            cluster.proposeUntilCommitted(back, COMMAND);
             // Segments that were written since the restart are not checked, because Ratis drops them when it
             // closes the next segment.
             cluster.await("no replayed segment is in memory", () -> !isAnyCached(segments(log, replayed)));
         }
+    }
+
+    @Test
+    void leaderThatHasDroppedItsEntriesSendsThemFromDisk() throws Exception {
+        try (RatisCluster cluster = new RatisCluster(directory, 100_000)) {
+            startAll(cluster);
+            cluster.proposeToAll("the first one");
+            Member away = follower(cluster);
+            cluster.stop(away);
+            Member present = cluster.founders().stream()
+                    .filter(member -> !member.equals(away))
+                    .findFirst()
+                    .orElseThrow();
+            fill(cluster, present);
+            Member leader = cluster.leader();
+            long closed = ReplayedSegments.lastIndex(cluster.directory(leader).resolve("current"));
+            RaftLog log = ((RatisConsensus) cluster.log(leader)).division.getRaftLog();
+            assertThat(isAnyCached(segments(log, closed))).isTrue();
+
+            cluster.await("no closed segment is in memory", () -> {
+                cluster.log(leader).dropCachedEntries();
+                return !isAnyCached(segments(log, closed));
+            });
+            cluster.start(away);
+
+            cluster.await("all entries are applied", () -> cluster.state(away).appliedIndex() >= ENTRIES);
+        }
+    }
+
+    /// Checks the applied index instead of counting proposals, because some proposals may fail on a busy machine.
+    private static void fill(RatisCluster cluster, Member member) throws Exception {
+        cluster.proposeUntilCommitted(member, COMMAND);
+        while (cluster.state(member).appliedIndex() < ENTRIES) {
+            List<CompletableFuture<Long>> proposals = Stream.generate(
+                            () -> cluster.log(member).propose(COMMAND))
+                    .limit(AT_ONCE)
+                    .toList();
+            cluster.awaitEnded("the proposals", proposals);
+        }
+    }
+
+    private static Member follower(RatisCluster cluster) {
+        return cluster.founders().stream()
+                .filter(member -> cluster.log(member).status().role() != ConsensusStatus.RaftRole.LEADER)
+                .findFirst()
+                .orElseThrow();
     }
 
     private static void startAll(RatisCluster cluster) throws Exception {
