@@ -178,7 +178,6 @@ public final class Leftovers {
     /// returned to the folder. The file is deleted only in two cases where it cannot be an edit: it replaced
     /// nothing and so was never in the folder, or it is a revision that a power loss has left incomplete.
     private void settle(StagedName name, Location file, Stamp stamp, @Nullable AfterPowerLoss loss) throws IOException {
-
         Content content = content(file, stamp);
         String print = StagedName.print(content);
         boolean isBeside = file.isDirectlyIn(beside);
