@@ -547,6 +547,7 @@ public final class RatisConsensus implements Consensus {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // equal configurations may differ in the addresses of their peers
     public MemberList members() {
         RaftConfiguration now = division.getRaftConf();
         long addressChanges = port.addressChanges();
