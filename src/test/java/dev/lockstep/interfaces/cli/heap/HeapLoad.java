@@ -3,7 +3,6 @@ package dev.lockstep.interfaces.cli.heap;
 import dev.lockstep.base.periodic.Periodic;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
-import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -43,7 +42,7 @@ final class HeapLoad {
         }
         // Work that waits for a slow link looks idle, but still needs its memory.
         awaitHeap(2 * LIVE_MB);
-        Reference.reachabilityFence(queue);
+        queue.clear();
     }
 
     private static void awaitHeap(int megabytesMax) {
