@@ -58,21 +58,23 @@ final class ReplayedSegmentsIT {
         try (RatisCluster cluster = new RatisCluster(directory, 100_000)) {
             startAll(cluster);
             cluster.proposeToAll("the first one");
-            Member away = follower(cluster);
-            cluster.stop(away);
-            Member present = cluster.founders().stream()
-                    .filter(member -> !member.equals(away))
+            Member leader = cluster.leader();
+            Member away = cluster.founders().stream()
+                    .filter(member -> !member.equals(leader))
                     .findFirst()
                     .orElseThrow();
-            fill(cluster, present);
-            Member leader = cluster.leader();
-            long closed = ReplayedSegments.lastIndex(cluster.directory(leader).resolve("current"));
+            cluster.stop(away);
+            fill(cluster, leader);
+            Path files = cluster.directory(leader).resolve("current");
             RaftLog log = ((RatisConsensus) cluster.log(leader)).division.getRaftLog();
-            assertThat(isAnyCached(segments(log, closed))).isTrue();
+            cluster.await("a closed segment is in memory", () -> {
+                cluster.proposeUntilCommitted(leader, COMMAND);
+                return isAnyCached(segments(log, ReplayedSegments.lastIndex(files)));
+            });
 
             cluster.await("no closed segment is in memory", () -> {
                 cluster.log(leader).dropCachedEntries();
-                return !isAnyCached(segments(log, closed));
+                return !isAnyCached(segments(log, ReplayedSegments.lastIndex(files)));
             });
             cluster.start(away);
 
