@@ -585,6 +585,22 @@
             </configuration>
           </execution>
           <execution>
+            <id>lambdas</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>src/dist/java/dev/lockstep/dist/LambdaClasses.java</argument>
+                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <id>train</id>
             <phase>package</phase>
             <goals>
