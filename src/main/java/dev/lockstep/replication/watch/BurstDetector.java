@@ -17,18 +17,15 @@ final class BurstDetector {
     /// milliseconds for each deletion, and each batch becomes a separate commit.
     static final long DELETING_PAUSE_NANOS = 40_000_000;
 
-    /// The pause while the node itself is writing many files to the folder. Their events need no prompt answer.
-    static final long PLACING_PAUSE_NANOS = 20_000_000;
+    /// The pause during a burst of at least `LONG_EVENTS`, and while the node itself is writing many files. Each
+    /// read starts a turn of the control loop, which has a fixed cost.
+    static final long LONG_PAUSE_NANOS = 20_000_000;
 
-    /// The node writes bulk work in slices, between which it receives commits. Its burst outlasts gaps of this length.
-    private static final long PLACING_GAP_NANOS = 250_000_000;
+    static final int LONG_EVENTS = 1024;
 
+    private final LongBurst placing = new LongBurst(EVENTS);
+    private final LongBurst writing = new LongBurst(LONG_EVENTS);
     private int events;
-    private int placings;
-
-    /// Until this time, the node's own events belong to a burst, however few they are.
-    private OptionalLong placingUntilNanos = OptionalLong.empty();
-
     private int deletions;
     private long resumedNanos;
 
@@ -43,23 +40,12 @@ final class BurstDetector {
         deletions = hints.stream().allMatch(BurstDetector::isDeletion)
                 ? hints.size() + (gapNanos < DELETING_PAUSE_NANOS / 2 ? Math.min(deletions, EVENTS) : 0)
                 : 0;
-        if (isPlacing(own, gapNanos, nowNanos)) {
-            return PLACING_PAUSE_NANOS;
-        }
-        if (deletions >= EVENTS && !hints.isEmpty()) {
+        boolean isPlacing = placing.take(own, gapNanos, nowNanos);
+        boolean isWriting = writing.take(read, gapNanos, nowNanos);
+        if (!isPlacing && deletions >= EVENTS && !hints.isEmpty()) {
             return DELETING_PAUSE_NANOS;
         }
-        return events >= EVENTS ? PAUSE_NANOS : 0;
-    }
-
-    private boolean isPlacing(int own, long gapNanos, long nowNanos) {
-        placings = own == 0 ? 0 : own + (gapNanos < PAUSE_NANOS ? Math.min(placings, EVENTS) : 0);
-        boolean isInBurst = placingUntilNanos.isPresent() && placingUntilNanos.getAsLong() - nowNanos > 0;
-        if (placings >= EVENTS || (isInBurst && own >= EVENTS / 4)) {
-            placingUntilNanos = OptionalLong.of(nowNanos + PLACING_GAP_NANOS);
-            return true;
-        }
-        return isInBurst && own > 0;
+        return isPlacing || isWriting ? LONG_PAUSE_NANOS : events >= EVENTS ? PAUSE_NANOS : 0;
     }
 
     /// Records that the pause has ended and the next read begins.
@@ -69,5 +55,36 @@ final class BurstDetector {
 
     private static boolean isDeletion(Hint hint) {
         return hint instanceof Hint.Dirty dirty && dirty.cause() == Hint.Cause.DELETED;
+    }
+
+    /// A burst that outlasts short gaps. The node writes bulk work in slices, and programs wait for the disk.
+    private static final class LongBurst {
+        private static final long GAP_NANOS_MAX = 250_000_000;
+
+        /// One read has to return this many events to prolong the burst.
+        private static final int PROLONGING_EVENTS = 16;
+
+        private final int eventsMin;
+        private int events;
+
+        /// Until this time, events belong to the burst, however few they are.
+        private OptionalLong untilNanos = OptionalLong.empty();
+
+        /// @param eventsMin the number of events in quick succession that begins the burst
+        LongBurst(int eventsMin) {
+            this.eventsMin = eventsMin;
+        }
+
+        /// Counts the events of one read, and returns whether they belong to the burst.
+        boolean take(int read, long gapNanos, long nowNanos) {
+            events = read == 0 ? 0 : read + (gapNanos < PAUSE_NANOS ? events : 0);
+            boolean isInBurst = untilNanos.isPresent() && untilNanos.getAsLong() - nowNanos > 0;
+            if (events >= eventsMin || (isInBurst && read >= PROLONGING_EVENTS)) {
+                events = 0;
+                untilNanos = OptionalLong.of(nowNanos + GAP_NANOS_MAX);
+                return true;
+            }
+            return isInBurst && read > 0;
+        }
     }
 }

@@ -26,6 +26,15 @@ final class BurstTest {
     }
 
     @Test
+    void longBurstIsReadInLargerBatchesUntilItEnds() {
+        assertThat(pauseAfter(BurstDetector.LONG_EVENTS - 1, Cause.CLOSED, MILLISECOND / 10))
+                .isEqualTo(BurstDetector.PAUSE_NANOS);
+        assertThat(pauseAfter(1, Cause.CLOSED, MILLISECOND / 10)).isEqualTo(BurstDetector.LONG_PAUSE_NANOS);
+        assertThat(pauseAfter(1, Cause.CLOSED, 100 * MILLISECOND)).isEqualTo(BurstDetector.LONG_PAUSE_NANOS);
+        assertThat(pauseAfter(1, Cause.CLOSED, 200 * MILLISECOND)).isZero();
+    }
+
+    @Test
     void savingAFileStopsTheBatchingOfInotifyDeleteEvents() {
         assertThat(pauseAfter(BurstDetector.EVENTS - 1, Cause.DELETED, 3 * MILLISECOND))
                 .isZero();
@@ -45,7 +54,7 @@ final class BurstTest {
     void ownWritesAreBatchedUntilTheyEnd() {
         assertThat(bursts.pauseNanos(3, 3, List.of(), nowNanos)).isZero();
         assertThat(bursts.pauseNanos(BurstDetector.EVENTS, BurstDetector.EVENTS, List.of(), nowNanos))
-                .isEqualTo(BurstDetector.PLACING_PAUSE_NANOS);
+                .isEqualTo(BurstDetector.LONG_PAUSE_NANOS);
         assertThat(pauseAfter(1, Cause.CLOSED, 3 * MILLISECOND)).isZero();
     }
 
@@ -53,7 +62,7 @@ final class BurstTest {
     void burstOfOwnWritesOutlastsTheGapBetweenTwoSlices() {
         long _ = bursts.pauseNanos(BurstDetector.EVENTS, BurstDetector.EVENTS, List.of(), 0);
 
-        assertThat(bursts.pauseNanos(1, 1, List.of(), 100 * MILLISECOND)).isEqualTo(BurstDetector.PLACING_PAUSE_NANOS);
+        assertThat(bursts.pauseNanos(1, 1, List.of(), 100 * MILLISECOND)).isEqualTo(BurstDetector.LONG_PAUSE_NANOS);
         assertThat(bursts.pauseNanos(1, 1, List.of(), 300 * MILLISECOND)).isZero();
     }
 
