@@ -457,6 +457,10 @@ public final class CloseOrder {
         return closed.containsKey(path);
     }
 
+    public boolean isQueued(RelativePath path) {
+        return queue().get(path) != null;
+    }
+
     boolean isAnyHurried() {
         return !hurried.isEmpty();
     }

@@ -7,6 +7,7 @@ import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.benchmark.MethodCalls;
 import dev.lockstep.replication.watch.Hint;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -14,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
@@ -114,6 +116,25 @@ final class ProposingRunsTest {
 
         assertThat(plannedChanges()).isLessThan(paths.size() / 10);
         assertThat(paths).allMatch(path -> solo.entry(path).content().equals(SoloFolder.file(path)));
+    }
+
+    @Test
+    void fileThatWasSeenOpenAndIsClosedBehindBulkWorkDoesNotCausePlans() throws IOException {
+        List<String> paths =
+                IntStream.range(0, 2000).mapToObj(file -> "file" + file).toList();
+        try (OutputStream slow = Files.newOutputStream(solo.folder.resolve("slow"))) {
+            slow.write('x');
+            hint("slow", Hint.Cause.MODIFIED);
+            solo.turn();
+        }
+        for (String path : paths) {
+            save(path, path);
+        }
+        hint("slow", Hint.Cause.CLOSED);
+
+        assertThat(plannedChanges()).isLessThan(paths.size() / 10);
+        assertThat(solo.entry("slow").revision())
+                .isGreaterThan(solo.entry(paths.getLast()).revision());
     }
 
     @Test

@@ -125,7 +125,8 @@ public final class ProposingRuns {
     }
 
     /// Returns the changed entries besides the saved files, or null if one of them needs a plan. Files that are open
-    /// for writing are left out, because nothing waits for them.
+    /// for writing are left out, because nothing waits for them. So are files that were seen open and have been
+    /// closed since, because the scan queue has their position.
     private @Nullable Unpositioned unpositioned(List<ClosedFile> saved) {
         Set<Inode> known = saved.stream().map(file -> file.item().inode()).collect(Collectors.toSet());
         Unpositioned others = new Unpositioned(new ArrayList<>(), new ArrayList<>());
@@ -139,7 +140,7 @@ public final class ProposingRuns {
                 }
             } else if (record != null && !item.diskName().equals(record.diskName())) {
                 return null;
-            } else if (!known.contains(file) && observation.isDiffering(file) && !isOpen(item)) {
+            } else if (!known.contains(file) && observation.isDiffering(file) && !isOpen(item) && !isQueued(item)) {
                 if (record == null ? !isDirectoryOfBulkWork(item) : !item.isRead() || !item.hasContentOf(record)) {
                     return null;
                 }
@@ -167,6 +168,11 @@ public final class ProposingRuns {
     private boolean isOpen(Item item) {
         RelativePath path = observation.path(item.diskName());
         return path != null && (item.isOpen() || scans.mayBeOpen(path)) && isUnordered(path);
+    }
+
+    private boolean isQueued(Item item) {
+        RelativePath path = item.isRead() ? null : observation.path(item.diskName());
+        return path != null && order.isQueued(path) && isUnordered(path);
     }
 
     private boolean isUnordered(RelativePath path) {
