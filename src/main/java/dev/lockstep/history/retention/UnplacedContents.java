@@ -6,6 +6,7 @@ import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.periodic.Futures;
+import dev.lockstep.replication.order.BulkWork;
 import dev.lockstep.replication.replica.ReplicaStatus;
 import dev.lockstep.replication.transfer.Holders;
 import java.time.Duration;
@@ -97,13 +98,14 @@ final class UnplacedContents {
 
     private void count(ReplicaStatus status, boolean isUrgent) {
         long dueIndex = isUrgent ? Long.MAX_VALUE : seenIndex;
+        boolean isProposingBulk = status.pending() >= BulkWork.CHANGES_MIN && status.handledIndex() > seenIndex;
         seenIndex = status.handledIndex();
         isEmpty = status.placedIndex() >= status.handledIndex();
         long beganNanos = parts.clock().getAsLong();
         boolean isHurried = keepers.leaving().isPresent() || (isUrgent && !last.isPartial);
         // A content that cannot be fetched stops the placed index, so there is nothing to find while it moves.
-        // It also drops to 0 for a moment while a local change is held back.
-        boolean isMoving = status.placedIndex() != placedIndex;
+        // It also drops to 0 while a local change is held back, which lasts throughout bulk work.
+        boolean isMoving = status.placedIndex() != placedIndex || isProposingBulk;
         placedIndex = status.placedIndex();
         Census found;
         if (isEmpty || status.placedIndex() >= dueIndex) {

@@ -3,8 +3,8 @@
 /// the contents that exceed the retention limits. Pruning only frees disk space. To remove a version from all
 /// members and from the log, see the package `erase`. `MarkNotes` tells the catalog which versions have a mark.
 ///
-/// May use `catalog`, `catalog.records`, `consensus`, `content`, `content.read`, `content.space`, `index`, `query`,
-/// `replica` and `transfer`.
+/// May use `catalog`, `catalog.records`, `consensus`, `content`, `content.read`, `content.space`, `index`, `order`,
+/// `query`, `replica` and `transfer`.
 @NullMarked
 package dev.lockstep.history.retention;
 

@@ -22,6 +22,9 @@ final class Rescans implements TurnTaker {
     private static final int REST = 50;
     private static final int DELAY_MAX = 10;
 
+    /// Bulk work counts as finished after this time. A node that keeps up has nothing to do between two commits.
+    private static final long QUIET_NANOS = 2_000_000_000;
+
     private final FolderTrees trees;
     private final Scans scans;
     private final Backlog backlog;
@@ -32,6 +35,9 @@ final class Rescans implements TurnTaker {
     private long nextNanos;
     /// Until this time, the next full scan waits for the end of bulk work.
     private long latestNanos;
+    /// The last time at which bulk work was waiting.
+    private long busyNanos;
+
     private long begunNanos;
     private boolean isFirstDone;
     private boolean wasHalted;
@@ -50,6 +56,7 @@ final class Rescans implements TurnTaker {
     /// Starts the first full scan and the first comparison with the catalog after the node has started.
     void begin(long nowNanos) {
         begunNanos = nowNanos;
+        busyNanos = nowNanos - QUIET_NANOS;
         scanned = trees.disk().owners().xattrs().selection();
         backlog.handled(trees.catalog().appliedIndex());
         if (recovery.isDone()) {
@@ -125,7 +132,9 @@ final class Rescans implements TurnTaker {
         // The scan skips new files that were read earlier, so it waits until they are committed.
         boolean isWanted = scanned != trees.disk().owners().xattrs().selection()
                 && backlog.outgoing().toPropose() == 0;
-        if (nextNanos != 0 && (nowNanos - (isBusy() ? latestNanos : nextNanos) > 0 || isWanted)) {
+        busyNanos = isBusy() ? nowNanos : busyNanos;
+        long dueNanos = nowNanos - busyNanos < QUIET_NANOS ? latestNanos : nextNanos;
+        if (nextNanos != 0 && (nowNanos - dueNanos > 0 || isWanted)) {
             nextNanos = 0;
             scanned = trees.disk().owners().xattrs().selection();
             begunNanos = nowNanos;
@@ -144,7 +153,7 @@ final class Rescans implements TurnTaker {
 
     /// Beside bulk work a full scan takes many times as long, and replaced files cannot be proposed until it ends.
     private boolean isBusy() {
-        return scans.size() + trees.observation().items() >= BulkWork.CHANGES_MIN;
+        return scans.size() + trees.observation().items() + backlog.queue().size() >= BulkWork.CHANGES_MIN;
     }
 
     @Override

@@ -103,6 +103,22 @@ final class BulkSchedulingTest {
     }
 
     @Test
+    void periodicScanWaitsUntilTheBulkWorkOfAnotherNodeHasEnded() throws IOException {
+        solo.thresholds = new FolderReplica.Thresholds(
+                true, Duration.ofMinutes(1), FolderReplica.Thresholds.USUAL.windowMax(), 1 << 20);
+        solo.start();
+        solo.pass(Duration.ofSeconds(59));
+        write(NOTE, "edited without an event");
+
+        peerCopies(50);
+        solo.pass(Duration.ofMillis(1500));
+
+        assertThat(placed()).isEqualTo(paths.size());
+        assertThat(solo.entry(NOTE).content()).isEqualTo(SoloFolder.file("old"));
+        solo.until(() -> solo.entry(NOTE).content().equals(SoloFolder.file("edited without an event")));
+    }
+
+    @Test
     void bulkWorkDoesNotPassAnEarlierFileThatIsStillBeingFetched() throws IOException {
         solo.thresholds = SMALL_WINDOW;
         PeerFiles peer = new PeerFiles(solo);
