@@ -159,11 +159,15 @@ public final class RocksIndexStore implements IndexStore {
         }
     }
 
+    /// RocksDB starts to search its write buffer where it has inserted the previous key, so the writes are grouped by
+    /// their first byte, which names their table. The sort is stable, so the last write to a key still wins.
     @Override
     public void write(List<Write> writes) {
+        List<Write> inOrder = new ArrayList<>(writes);
+        inOrder.sort((one, other) -> Byte.compare(one.key()[0], other.key()[0]));
         enter();
         try (WriteBatch batch = new WriteBatch()) {
-            for (Write write : writes) {
+            for (Write write : inOrder) {
                 if (write.value() == null) {
                     batch.delete(write.key());
                 } else {
