@@ -22,8 +22,11 @@ final class Rescans implements TurnTaker {
     private static final int REST = 50;
     private static final int DELAY_MAX = 10;
 
-    /// Bulk work counts as finished after this time. A node that keeps up has nothing to do between two commits.
-    private static final long QUIET_NANOS = 2_000_000_000;
+    /// A node that keeps up with bulk work has little pending at any moment. It therefore also counts as busy while
+    /// it sees `BUSY_CHANGES` changes within `BUSY_NANOS`.
+    private static final int BUSY_CHANGES = BulkWork.CHANGES_MIN / 8;
+
+    private static final long BUSY_NANOS = 2_000_000_000;
 
     private final FolderTrees trees;
     private final Scans scans;
@@ -35,8 +38,11 @@ final class Rescans implements TurnTaker {
     private long nextNanos;
     /// Until this time, the next full scan waits for the end of bulk work.
     private long latestNanos;
-    /// The last time at which bulk work was waiting.
-    private long busyNanos;
+    /// The changes are counted from this time, at which the total was `countedChanges`.
+    private long countedNanos;
+
+    private long countedChanges;
+    private boolean wereManyChanges;
 
     private long begunNanos;
     private boolean isFirstDone;
@@ -56,7 +62,7 @@ final class Rescans implements TurnTaker {
     /// Starts the first full scan and the first comparison with the catalog after the node has started.
     void begin(long nowNanos) {
         begunNanos = nowNanos;
-        busyNanos = nowNanos - QUIET_NANOS;
+        countedNanos = nowNanos;
         scanned = trees.disk().owners().xattrs().selection();
         backlog.handled(trees.catalog().appliedIndex());
         if (recovery.isDone()) {
@@ -132,8 +138,9 @@ final class Rescans implements TurnTaker {
         // The scan skips new files that were read earlier, so it waits until they are committed.
         boolean isWanted = scanned != trees.disk().owners().xattrs().selection()
                 && backlog.outgoing().toPropose() == 0;
-        busyNanos = isBusy() ? nowNanos : busyNanos;
-        long dueNanos = nowNanos - busyNanos < QUIET_NANOS ? latestNanos : nextNanos;
+        countChanges(nowNanos);
+        long dueNanos = isBusy() ? latestNanos : nextNanos;
+
         if (nextNanos != 0 && (nowNanos - dueNanos > 0 || isWanted)) {
             nextNanos = 0;
             scanned = trees.disk().owners().xattrs().selection();
@@ -151,9 +158,20 @@ final class Rescans implements TurnTaker {
         }
     }
 
+    private void countChanges(long nowNanos) {
+        long changes = trees.observation().changes() + backlog.committedChanges();
+        boolean areMany = changes - countedChanges >= BUSY_CHANGES;
+        if (areMany || nowNanos - countedNanos >= BUSY_NANOS) {
+            wereManyChanges = areMany;
+            countedChanges = changes;
+            countedNanos = nowNanos;
+        }
+    }
+
     /// Beside bulk work a full scan takes many times as long, and replaced files cannot be proposed until it ends.
     private boolean isBusy() {
-        return scans.size() + trees.observation().items() + backlog.queue().size() >= BulkWork.CHANGES_MIN;
+        return scans.size() + trees.observation().items() >= BulkWork.CHANGES_MIN
+                || (wereManyChanges && trees.index().entries() >= BulkWork.CHANGES_MIN);
     }
 
     @Override

@@ -60,6 +60,8 @@ public final class Backlog {
     private long plans;
     private volatile long handledIndex;
 
+    private long committedChanges;
+
     public Backlog(Catalog catalog, FolderIndex index, OutgoingChanges outgoing, LongSupplier clock) {
         this.catalog = catalog;
         this.index = index;
@@ -93,6 +95,12 @@ public final class Backlog {
     /// Adds the entries that a commit has changed.
     public void committed(Applied commit) {
         incoming.committed(commit, isComplete(), clock.getAsLong());
+        committedChanges += commit.touched().size();
+    }
+
+    /// Returns the number of changes in all commits since the node started.
+    public long committedChanges() {
+        return committedChanges;
     }
 
     /// Queues the changes of a commit that may be plain, and requests a plan for the others. Call this after [#settle],
