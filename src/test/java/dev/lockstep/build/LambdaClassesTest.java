@@ -1,8 +1,6 @@
 package dev.lockstep.build;
 
 import static org.assertj.core.api.Assertions.assertThat;
-/// Tests the step of the build that turns lambda expressions into classes. The integration tests run its result for
-/// the whole program.
 
 import dev.lockstep.it.Shell;
 import java.nio.file.Files;
@@ -15,6 +13,8 @@ import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests the step of the build that turns lambda expressions into classes. The integration tests run its result for
+/// the whole program.
 final class LambdaClassesTest {
     private static final Path PROGRAM =
             Path.of("src/dist/java/dev/lockstep/dist/LambdaClasses.java").toAbsolutePath();
