@@ -133,8 +133,10 @@ public final class LambdaClasses {
     private static ClassTransform callingFactories(ClassDesc host, List<Lambda> lambdas) {
         CodeTransform replacing = (code, element) -> {
             ClassDesc type = host.nested("$Lambda$" + lambdas.size());
-            if (element instanceof InvokeDynamicInstruction call
-                    && Lambda.of(call, type).orElse(null) instanceof Lambda lambda) {
+            Lambda lambda = element instanceof InvokeDynamicInstruction call
+                    ? Lambda.of(call, type).orElse(null)
+                    : null;
+            if (lambda != null) {
                 lambdas.add(lambda);
                 code.invokestatic(type, FACTORY, lambda.factory());
             } else {
