@@ -125,6 +125,28 @@ final class ReleaseOrderTest {
         solo.until(() -> Files.isSymbolicLink(solo.folder.resolve("to.")));
     }
 
+    /// The simulator has found this situation with seed 4200120 of `lockstep.all`.
+    @Test
+    void symlinkWaitsForATargetThatAnIgnoredDirectoryBlocksAndFollowsIt() throws Exception {
+        Files.writeString(solo.folder.resolve(".lockstepignore"), "/target/*\n");
+        Path ignored = Files.createDirectories(solo.folder.resolve("target/ignored"));
+        solo.start();
+
+        solo.peerCreates("target", "replicated");
+        new PeerFiles(solo).link("link", "target");
+        solo.peerCreates("other", "not blocked");
+        solo.pass(Duration.ofSeconds(5));
+
+        assertThat(solo.status().unplaceable())
+                .map(problem -> problem.path().toString())
+                .containsExactlyInAnyOrder("link", "target");
+        assertThat(solo.folder.resolve("other")).hasContent("not blocked");
+
+        Files.move(ignored.getParent(), home.resolve("moved"));
+        solo.until(() -> Files.isSymbolicLink(solo.folder.resolve("link")));
+        assertThat(solo.folder.resolve("link")).hasContent("replicated");
+    }
+
     /// The node begins to read a file during one long write call, so the close event arrives before the read
     /// fails.
     @ParameterizedTest
