@@ -1727,4 +1727,11 @@ final class FoundBySimulationTest {
                         .violations())
                 .isEmpty();
     }
+
+    @Test
+    void tornFileIsRecognizedAlthoughAnotherNodeHasChangedItsMtime() {
+        assertThat(Simulation.run(Soak.withAnyOptions(4204705).withoutRuns(), snapshots, null)
+                        .violations())
+                .isEmpty();
+    }
 }

@@ -775,13 +775,15 @@ public final class AfterPowerLoss {
     ///
     /// If this node does not have the content of a revision, [#revision] can match it only by size and mtime. A
     /// program's edit can have the same mtime, and would then be replaced without a copy. This method therefore
-    /// fetches the content and compares again.
+    /// fetches the content and compares again. It does the same if [#touchedRevision] may have lost its match.
     ///
     /// If no peer delivers the content within 30 s, the match by mtime is accepted. The file is then replaced
     /// without a copy, although its bytes were not compared.
     private Optional<HistoryRecord> provenRevision(Item item, RelativePath path) {
         Optional<HistoryRecord> found = revision(item, path);
-        if (!(found.flatMap(HistoryRecord::state)
+        Optional<HistoryRecord> suspected = found.or(() -> touchedRevision(item, path));
+        if (!(suspected
+                                .flatMap(HistoryRecord::state)
                                 .map(HistoryRecord.State::content)
                                 .orElse(null)
                         instanceof Content.File whole)
@@ -794,7 +796,7 @@ public final class AfterPowerLoss {
             }
             Futures.await(cluster.peers().fetch(whole, Optional.empty()), Duration.ofSeconds(FETCH_SECONDS_MAX));
             Optional<HistoryRecord> proven = revision(item, path);
-            if (!found.get().isCurrent()) {
+            if (!suspected.get().isCurrent()) {
                 contents.staged().moveToHistory(whole.digest());
             }
             return proven;
@@ -804,6 +806,17 @@ public final class AfterPowerLoss {
             Thread.currentThread().interrupt();
             return found;
         }
+    }
+
+    /// Returns the revision at the path if this node may have been writing it to the file, and its attributes have
+    /// changed since. The history keeps only the last mtime of a revision, which the file may never have had.
+    private Optional<HistoryRecord> touchedRevision(Item item, RelativePath path) {
+        return catalog.read(view -> view.find(path)
+                .filter(entry -> item.content() instanceof Content.File
+                        && entry.revision().logIndex() > loss.syncedIndex()
+                        && !entry.changed().equals(entry.revision())
+                        && entry.content().fileBytes() >= item.stamp().sizeBytes())
+                .flatMap(view::latest));
     }
 
     private Optional<HistoryRecord> revision(Item item, RelativePath path) {
