@@ -1,6 +1,7 @@
 package dev.lockstep.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -8,9 +9,12 @@ import com.sun.net.httpserver.HttpServer;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.interfaces.api.LoneNode;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URLConnection;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +29,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -449,6 +454,36 @@ final class MirrorIT {
         HttpResponse<String> withGap = node.get(batch);
         assertThat(withGap.body()).hasSize(Long.BYTES);
         assertThat(withGap.headers().firstValue("Cache-Control")).contains("no-store");
+    }
+
+    @Test
+    void cacheableBatchIsAbortedAfterItsLastFileIfOneChangesMeanwhile() throws Exception {
+        // The large files come first and exceed the socket's buffers, so the small one is read after its change.
+        change("head -c 1M /dev/urandom > large; head -c 40K /dev/urandom > small; ln small " + home.resolve("link"));
+        change("for i in $(seq 40); do cp large $i; done");
+        List<JsonNode> entries = new ArrayList<>();
+        for (int i = 1; i <= 41; i++) {
+            entries.add(node.json("/v1/entries/" + name + "/top/" + (i <= 40 ? i : "small")));
+        }
+        Digest all = Digest.ofAll(entries.stream()
+                .map(one -> new Content.File(
+                        Digest.parse(one.path("digest").asString()),
+                        one.path("size").asLong())));
+        String ids = entries.stream().map(one -> one.path("id").asString()).collect(Collectors.joining(","));
+        URLConnection batch = URI.create(
+                        "http://" + node.address() + "/v1/contents/" + name + "?digest=" + all + "&ids=" + ids)
+                .toURL()
+                .openConnection();
+
+        try (DataInputStream body = new DataInputStream(batch.getInputStream())) {
+            assertThat(batch.getHeaderField("Cache-Control")).contains("immutable");
+            Shell.in(home, "head -c 40K /dev/urandom > link");
+            Shell.in(node.folder(), "find .. -type f -size 40960c -links 1 -delete");
+
+            body.skipNBytes(40L * (Long.BYTES + (1 << 20)));
+            assertThat(body.readLong()).isEqualTo(-1);
+            assertThatThrownBy(body::read).isInstanceOf(IOException.class);
+        }
     }
 
     @Test

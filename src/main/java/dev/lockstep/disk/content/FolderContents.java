@@ -68,6 +68,12 @@ public final class FolderContents {
         return record == null || !record.content().equals(content) ? null : openHeld(record);
     }
 
+    /// Returns whether [#open(EntryId, Content.File)] would succeed, without opening the file.
+    public boolean has(EntryId entry, Content.File content) throws IOException {
+        IndexRecord record = index.main(entry);
+        return record != null && record.content().equals(content) && isUnchanged(record);
+    }
+
     /// Opens the locally changed file that a pending proposal has registered for this digest. Returns null if
     /// there is no such file, if the content is not in that file, or if the file has been modified since.
     @Nullable

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -256,6 +257,21 @@ public final class Archives {
             return placed == null ? store.open(content.digest(), ContentCheck.STORED_FILES) : placed;
         } catch (IOException unreadable) {
             return null;
+        }
+    }
+
+    /// Returns whether [#openLocal] would find all these files. No file in the folder is read.
+    public boolean areLocal(Map<EntryId, Content.File> files) {
+        try (var _ = store.stay()) {
+            for (Map.Entry<EntryId, Content.File> file : files.entrySet()) {
+                if (!store.inFolder().has(file.getKey(), file.getValue())
+                        && !store.has(file.getValue().digest())) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException unreadable) {
+            return false;
         }
     }
 }

@@ -8,16 +8,19 @@ import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.content.read.OpenContent;
+import dev.lockstep.history.query.Archives;
 import dev.lockstep.interfaces.api.request.AdmissionControl;
 import dev.lockstep.interfaces.api.request.ApiCall;
 import dev.lockstep.interfaces.node.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Sends the current contents of many small files in one response, in the format that docs/openapi.yaml describes.
 /// The request has its turn in the admission control only while it reads, so that a slow client delays nobody.
@@ -25,62 +28,45 @@ final class BatchResponse {
     private static final int PART_BYTES = 32 << 10;
     private static final int BYTES_PER_FILE = 192;
 
-    private BatchResponse() {}
+    private final ApiCall call;
+    private final ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
+    private final MessageDigest digester = Digest.digester();
 
-    /// @param expected the digest of the contents that the client expects. Only a response with all of these may
-    ///     be cached
+    private BatchResponse(ApiCall call) {
+        this.call = call;
+    }
+
+    /// A cache would keep a gap indefinitely. A response is therefore cacheable only if all files are on this node.
+    /// If one of them turns out to be wrong, the response is aborted after its last file, which a cache notices.
+    ///
+    /// @param expected the digest of the contents that the client expects
     static void send(Node node, String list, Digest expected, ApiCall call) throws IOException, InterruptedException {
         List<EntryId> ids = parse(list);
         call.load().reserve(AdmissionControl.DOWNLOAD_BYTES + (long) BYTES_PER_FILE * ids.size());
         Map<EntryId, Content.File> files = node.read(view -> readable(view, ids, call));
-        boolean isExpected = files.size() == ids.size()
+        Archives archives = node.queries().archives();
+        boolean isCacheable = files.size() == ids.size()
                 && Digest.ofAll(files.values().stream()).equals(expected)
-                && areIntact(node, files, call);
-        call.response().setHeader("Cache-Control", isExpected ? TreeResources.IMMUTABLE : "no-store");
+                && archives.areLocal(files);
+        call.response().setHeader("Cache-Control", isCacheable ? TreeResources.IMMUTABLE : "no-store");
         call.response().setHeader("Vary", "Authorization");
         if (!call.beginStream("application/octet-stream")) {
             return;
         }
-        ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
+        BatchResponse response = new BatchResponse(call);
+        boolean areAllRight = true;
         for (EntryId id : ids) {
             Content.File file = files.get(id);
-            try (OpenContent content =
-                    file == null ? null : node.queries().archives().openLocal(id, file)) {
-                if (content == null && isExpected) {
-                    throw new IOException("a file of the batch has changed after its check");
-                }
-                sendIfFull(part, call);
-                part.putLong(content == null ? -1 : content.sizeBytes());
-                for (long at = 0; content != null && at < content.sizeBytes(); ) {
-                    sendIfFull(part, call);
-                    at += read(content, at, part, isExpected);
-                }
+            try (OpenContent content = file == null ? null : archives.openLocal(id, file)) {
+                Digest sent = response.add(content);
+                areAllRight &= file != null && file.digest().equals(sent);
             }
         }
-        send(part, call);
-    }
-
-    /// Verifies the files before the headers are sent, because a cache would keep any gap indefinitely. If a file
-    /// changes after this check, the response is aborted, which a cache notices.
-    private static boolean areIntact(Node node, Map<EntryId, Content.File> files, ApiCall call)
-            throws IOException, InterruptedException {
-        long bytesInTurn = 0;
-        for (Map.Entry<EntryId, Content.File> file : files.entrySet()) {
-            try (OpenContent content = node.queries().archives().openLocal(file.getKey(), file.getValue())) {
-                if (content == null || !content.digest().equals(file.getValue().digest())) {
-                    return false;
-                }
-            } catch (IOException unreadable) {
-                return false;
-            }
-            bytesInTurn += file.getValue().sizeBytes();
-            if (bytesInTurn >= Limits.BATCH_FILE_BYTES_MAX) {
-                bytesInTurn = 0;
-                call.load().endTurn();
-                call.load().resumeTurn();
-            }
+        response.sendPart();
+        if (isCacheable && !areAllRight) {
+            call.response().flushBuffer();
+            throw new IOException("a file of the batch has changed or is damaged");
         }
-        return true;
     }
 
     private static List<EntryId> parse(String list) {
@@ -113,34 +99,44 @@ final class BatchResponse {
         return files;
     }
 
+    /// Adds one file to the response, and returns the digest of the added bytes.
+    ///
+    /// @param content null for a missing file, which has no digest
+    private @Nullable Digest add(@Nullable OpenContent content) throws IOException, InterruptedException {
+        sendIfFull();
+        part.putLong(content == null ? -1 : content.sizeBytes());
+        for (long at = 0; content != null && at < content.sizeBytes(); ) {
+            sendIfFull();
+            at += read(content, at);
+        }
+        return content == null ? null : Digest.finish(digester);
+    }
+
     /// Returns the number of bytes read. If the file has changed or is unreadable, they are zeros, so that the
     /// other files still arrive. The client finds the wrong digest, and requests the file alone.
-    ///
-    /// @param isCacheable whether to throw instead, because the response must not have a gap
-    private static int read(OpenContent content, long offset, ByteBuffer part, boolean isCacheable) throws IOException {
+    private int read(OpenContent content, long offset) {
+        int start = part.position();
         int length = (int) Math.min(part.remaining(), content.sizeBytes() - offset);
         try {
-            content.read(part.slice(part.position(), length), offset);
-            part.position(part.position() + length);
+            content.read(part.slice(start, length), offset);
+            part.position(start + length);
         } catch (IOException unreadable) {
-            if (isCacheable) {
-                throw unreadable;
-            }
             part.put(new byte[length]);
         }
+        digester.update(part.array(), start, length);
         return length;
     }
 
-    private static void sendIfFull(ByteBuffer part, ApiCall call) throws IOException, InterruptedException {
+    private void sendIfFull() throws IOException, InterruptedException {
         if (part.remaining() < Long.BYTES) {
-            send(part, call);
+            sendPart();
             call.load().resumeTurn();
         }
     }
 
-    private static void send(ByteBuffer part, ApiCall call) throws IOException {
+    private void sendPart() throws IOException {
         call.load().endTurn();
-        call.response().getOutputStream().write(part.array(), part.arrayOffset(), part.position());
+        call.response().getOutputStream().write(part.array(), 0, part.position());
         part.clear();
     }
 }
