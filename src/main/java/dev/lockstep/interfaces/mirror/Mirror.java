@@ -50,6 +50,7 @@ public final class Mirror {
     private final SkippedPaths skipped;
     private final boolean adopts;
     private boolean isListingDue;
+    private long listings;
     private ChangeCounts changes = new ChangeCounts(0, 0);
 
     /// The numbers of updates that have changed the copy since the start.
@@ -112,6 +113,12 @@ public final class Mirror {
 
         apply(update);
         isListingDue = false;
+        listings++;
+    }
+
+    /// Returns the number of complete listings that have been applied. Each has also reverted all local changes.
+    public long listings() {
+        return listings;
     }
 
     private boolean follow(MirrorSource.FeedPage page) throws IOException {

@@ -7,6 +7,7 @@ import dev.lockstep.base.model.Attributes;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /// The permissions of an entry, reduced to what is safe on a copy that has another owner, no ACL and no sticky
 /// bit.
@@ -19,6 +20,7 @@ public record PlainMode(int mode, String group) {
     private static final int OTHERS = 07;
 
     private static final int WRITE_FOR_NON_OWNERS = 0022;
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
 
     /// @param mode the replicated permission bits, with the sticky bit
     /// @param group the replicated `group` field, with its ACLs
@@ -48,7 +50,7 @@ public record PlainMode(int mode, String group) {
 
     /// The JDK reports a group without a name as a bare number.
     private static String named(String local) {
-        return local.equals("0") ? ROOT : local.matches("\\d+") ? "+" + local : local;
+        return local.equals("0") ? ROOT : NUMBER.matcher(local).matches() ? "+" + local : local;
     }
 
     /// Returns the permission bits for a copy.

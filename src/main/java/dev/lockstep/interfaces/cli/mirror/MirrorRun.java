@@ -39,6 +39,7 @@ final class MirrorRun {
     private final Set<String> problems = new HashSet<>();
 
     private long scanNanos = System.nanoTime();
+    private long listings;
     private final RunDebouncer debouncer = new RunDebouncer(System::nanoTime);
 
     /// @param hook runs the user's command, and returns whether it has succeeded
@@ -134,6 +135,11 @@ final class MirrorRun {
         if (isCurrent) {
             directories.group().noteApplied();
             directories.mode().widen();
+        }
+        if (mirror.listings() > listings) {
+            // The listing has just been compared with the whole copy.
+            listings = mirror.listings();
+            scanNanos = System.nanoTime() + SCAN_EVERY.toNanos();
         }
         if (isCurrent && Polling.left(scanNanos).isZero()) {
             long begunNanos = System.nanoTime();
