@@ -470,7 +470,7 @@ public final class Rewinder {
 
         private CompletableFuture<Optional<Outcome>> propose(Rewind.Reversal step, Prepared prepared) {
             Optional<String> obstacle = step.content()
-                    .flatMap(_ -> replica.obstacleToRestoring(step.paths().getFirst(), rewind::earlier));
+                    .flatMap(file -> obstacleToRestoring(step.paths().getFirst(), file));
             if (obstacle.isPresent()) {
                 return CompletableFuture.completedFuture(obstacle.map(Outcome.Refused::new));
             }
@@ -483,6 +483,11 @@ public final class Rewinder {
                             Optional.of(new Outcome.Refused("no reachable server has its old content")));
                 case Prepared.NotInTime() -> CompletableFuture.failedFuture(new TimeoutException());
             };
+        }
+
+        /// The file's own content is known, so the earlier tree is searched only for the companions of a database.
+        private Optional<String> obstacleToRestoring(RelativePath path, Content.File file) {
+            return replica.obstacleToRestoring(path, one -> one.equals(path) ? List.of(file) : rewind.earlier(one));
         }
 
         /// Waits for a result. Progress is reported during the wait, so that the client's connection does not
