@@ -157,6 +157,10 @@ public final class StepRetries {
     }
 
     public List<Problem> problems(int limit) {
+        // During a catch-up, there are thousands of steps that only wait for a download.
+        if (!isAnyExplained) {
+            return List.of();
+        }
         return failures.values().stream()
                 .flatMap(failure -> failure.problem.stream())
                 .sorted(Comparator.comparing(Problem::path))
