@@ -23,4 +23,6 @@ if [ -e .git ] && commit=$(git rev-parse --verify --quiet HEAD 2>/dev/null); the
 fi
 
 mkdir -p -- "${file%/*}"
-printf 'version=%s\ncommit=%s\npackage=%s\n' "$version" "$commit" "${version//-/\~}+$order" >"$file"
+printf -v text 'version=%s\ncommit=%s\npackage=%s' "$version" "$commit" "${version//-/\~}+$order"
+# A newer file would make Maven rebuild the jar, which invalidates the ahead-of-time caches.
+[[ -f $file && $(<"$file") == "$text" ]] || printf '%s\n' "$text" >"$file"

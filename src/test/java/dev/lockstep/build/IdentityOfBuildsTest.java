@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,5 +103,17 @@ final class IdentityOfBuildsTest {
         return Shell.run(home, List.of("sh", "-c", script), Duration.ofMinutes(1))
                         .code()
                 == 0;
+    }
+
+    /// A newer file would make Maven rebuild the jar, which invalidates the ahead-of-time caches.
+    @Test
+    void repeatedBuildLeavesTheFileUntouched() throws Exception {
+        commit("first");
+        identify("1.0.0");
+        Path file = Files.setLastModifiedTime(home.resolve("out/build.properties"), FileTime.fromMillis(0));
+
+        identify("1.0.0");
+
+        assertThat(Files.getLastModifiedTime(file).toMillis()).isZero();
     }
 }
