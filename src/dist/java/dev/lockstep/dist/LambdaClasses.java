@@ -26,6 +26,7 @@ import java.lang.classfile.Opcode;
 import java.lang.classfile.TypeKind;
 import java.lang.classfile.attribute.NestHostAttribute;
 import java.lang.classfile.attribute.NestMembersAttribute;
+import java.lang.classfile.attribute.RuntimeVisibleTypeAnnotationsAttribute;
 import java.lang.classfile.attribute.StackMapTableAttribute;
 import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
@@ -139,7 +140,8 @@ public final class LambdaClasses {
             if (lambda != null) {
                 lambdas.add(lambda);
                 code.invokestatic(type, FACTORY, lambda.factory());
-            } else {
+            } else if (!(element instanceof RuntimeVisibleTypeAnnotationsAttribute)) {
+                // Annotations within code would keep their old offsets. Reflection never shows them.
                 code.with(element);
             }
         };

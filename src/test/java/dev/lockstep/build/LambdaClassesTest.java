@@ -20,6 +20,7 @@ final class LambdaClassesTest {
             Path.of("src/dist/java/dev/lockstep/dist/LambdaClasses.java").toAbsolutePath();
 
     private static final String SAMPLE = """
+            import java.lang.annotation.*;
             import java.util.*;
             import java.util.function.*;
 
@@ -34,8 +35,12 @@ final class LambdaClassesTest {
                     default Supplier<String> name() { return () -> "default " + (this != null); }
                 }
 
+                @Retention(RetentionPolicy.RUNTIME)
+                @Target(ElementType.TYPE_USE)
+                @interface Marked {}
+
                 void main() {
-                    long wide = 1L << 40;
+                    @Marked long wide = 1L << 40;
                     double half = field.isEmpty() ? 0 : 0.5;
                     LongUnaryOperator adding = number -> number + wide + (long) (4 * half);
                     show(adding, adding.applyAsLong(1));
