@@ -48,7 +48,6 @@ final class UnplacedContents {
     private long seenIndex = -1;
 
     private long placedIndex;
-    private long placedEntries;
     private boolean isEmpty = true;
     private Census last = new Census();
 
@@ -106,11 +105,8 @@ final class UnplacedContents {
         boolean isHurried = keepers.leaving().isPresent() || (isUrgent && !last.isPartial);
         // A content that cannot be fetched stops the placed index, so there is nothing to find while it moves.
         // It also drops to 0 while a local change is held back, which lasts throughout bulk work.
-        // During a catch-up, it moves only at the end.
-        boolean isCatchingUp = status.placedEntries() - placedEntries >= BulkWork.CHANGES_MIN;
-        boolean isMoving = status.placedIndex() != placedIndex || isProposingBulk || isCatchingUp;
+        boolean isMoving = status.placedIndex() != placedIndex || isProposingBulk;
         placedIndex = status.placedIndex();
-        placedEntries = status.placedEntries();
         Census found;
         if (isEmpty || status.placedIndex() >= dueIndex) {
             found = new Census();
