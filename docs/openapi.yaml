@@ -665,7 +665,7 @@ paths:
             commas. For each id, the response has a big-endian length of 8 bytes, followed by that many bytes. The length is -1 if
             the file is elsewhere, is larger than 1 MiB or is not on this node. The client has to verify each file, and to request
             a missing or wrong one alone. `digest` is the digest of the files' concatenated binary digests, and the response may be
-            cached only if it matches. Such a response is aborted after its last file if any file was wrong. `Range` is ignored
+            cached only if it matches. A cacheable response with a wrong file is aborted after its last file. `Range` is ignored
       responses:
         '200':
           description: The content

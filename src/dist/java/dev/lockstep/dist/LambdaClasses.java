@@ -131,6 +131,7 @@ public final class LambdaClasses {
     }
 
     /// Replaces each instruction that creates a lambda with a static call of the same type, and adds it to `lambdas`.
+    /// Drops the annotations within code, because they would keep their old offsets. Reflection never shows them.
     private static ClassTransform callingFactories(ClassDesc host, List<Lambda> lambdas) {
         CodeTransform replacing = (code, element) -> {
             ClassDesc type = host.nested("$Lambda$" + lambdas.size());
@@ -141,7 +142,6 @@ public final class LambdaClasses {
                 lambdas.add(lambda);
                 code.invokestatic(type, FACTORY, lambda.factory());
             } else if (!(element instanceof RuntimeVisibleTypeAnnotationsAttribute)) {
-                // Annotations within code would keep their old offsets. Reflection never shows them.
                 code.with(element);
             }
         };
