@@ -435,6 +435,16 @@ public final class CloseOrder {
         }
     }
 
+    /// Reports that the version that was read is an edit which waits for unread logs. If the file itself has unread
+    /// writes that are sorted before that version, it may be one of those logs. Keeping the version would then be a
+    /// deadlock, so the file is read again.
+    public void awaitsLogs(RelativePath path) {
+        ClosedFile file = closed.get(path);
+        if (file != null) {
+            file.isAbandoned |= writes.isDemandedBefore(path, file.closing);
+        }
+    }
+
     /// Stops ordering a file whose read has failed, unless the file was closed after the read began.
     void readFailed(RelativePath path, long begunSequence) {
         ClosedFile file = closed.get(path);

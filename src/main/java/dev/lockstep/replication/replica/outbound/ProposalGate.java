@@ -426,6 +426,9 @@ public final class ProposalGate implements TurnTaker {
                     && one.change().kind() != ChangeKind.SKIPPED) {
                 changes.order().overlaps(one.change().path());
             }
+            if (one.change().kind() == ChangeKind.EDIT && one.change().has(HoldReason.SKIPPED_VERSIONS)) {
+                changes.order().awaitsLogs(one.change().path());
+            }
             if (cause == HoldReason.NOT_PLANNED
                     || (cause == HoldReason.UNSCANNED && one.change().ordered().isPresent())) {
                 // The scan has postponed reading a newer version of this file. The held-back change may depend on
