@@ -428,20 +428,27 @@ public final class CloseOrder {
 
     /// Reports that the version that was read is waiting for unread writes. If its file has such writes too, the
     /// directory changes too fast to be read in one state, and only edits and deletions keep waiting for them.
-    public void overlaps(RelativePath path) {
+    ///
+    /// @return whether this is news, so that the ordering rules may now decide differently
+    public boolean overlaps(RelativePath path) {
         ClosedFile file = closed.get(path);
-        if (file != null) {
-            file.isOverlapping |= writes.isDemanded(path);
+        if (file == null || file.isOverlapping || !writes.isDemanded(path)) {
+            return false;
         }
+        file.isOverlapping = true;
+        return true;
     }
 
-    /// Reports that the version that was read is an edit which waits for unread logs. If the file itself has unread
-    /// writes that are sorted before that version, it may be one of those logs. Keeping the version would then be a
-    /// deadlock, so the file is read again.
-    public void awaitsLogs(RelativePath path) {
-        ClosedFile file = closed.get(path);
-        if (file != null) {
-            file.isAbandoned |= writes.isDemandedBefore(path, file.closing);
+    /// Reports that the changes of an ordered directory can proceed only after a further read. If all outstanding
+    /// reads are in turn waiting for kept versions, that is a deadlock, and those files are read again.
+    public void awaitsRead(RelativePath directory) {
+        List<RelativePath> unread = writes.paths().stream()
+                .filter(path -> path.startsWith(directory))
+                .toList();
+        if (queue.filesBelow(directory) == 0
+                && !walk.isUnderWay()
+                && unread.stream().filter(writes::isDemanded).allMatch(this::isReadVersionKept)) {
+            unread.stream().filter(this::isReadVersionKept).forEach(this::abandon);
         }
     }
 

@@ -85,11 +85,6 @@ public final class UnreadWrites {
         return demandFor(path) != Demand.NONE;
     }
 
-    boolean isDemandedBefore(RelativePath path, Completion position) {
-        Writes writes = files.get(path);
-        return writes != null && writes.demand != Demand.NONE && writes.first.isBefore(position);
-    }
-
     Set<RelativePath> paths() {
         return Collections.unmodifiableSet(files.keySet());
     }

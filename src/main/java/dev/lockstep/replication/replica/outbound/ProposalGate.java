@@ -405,6 +405,7 @@ public final class ProposalGate implements TurnTaker {
     private void followUp(ProposalRound round, Selection selected, boolean isFinal, long begunNanos) {
         Map<Inode, Held> verdicts = new HashMap<>();
         Set<Inode> withoutStep = new HashSet<>();
+        Set<RelativePath> awaitingReads = round.directoriesAwaitingReads();
         boolean isAnyUnconfirmed = false;
         int unscanned = 0;
         for (Held one : round.held()) {
@@ -423,12 +424,11 @@ public final class ProposalGate implements TurnTaker {
                 withoutStep.add(file);
             }
             if ((cause == HoldReason.UNREAD_WRITES || cause == HoldReason.SKIPPED_VERSIONS)
-                    && one.change().kind() != ChangeKind.SKIPPED) {
-                changes.order().overlaps(one.change().path());
+                    && one.change().kind() != ChangeKind.SKIPPED
+                    && changes.order().overlaps(one.change().path())) {
+                one.change().ordered().ifPresent(awaitingReads::remove);
             }
-            if (one.change().kind() == ChangeKind.EDIT && one.change().has(HoldReason.SKIPPED_VERSIONS)) {
-                changes.order().awaitsLogs(one.change().path());
-            }
+
             if (cause == HoldReason.NOT_PLANNED
                     || (cause == HoldReason.UNSCANNED && one.change().ordered().isPresent())) {
                 // The scan has postponed reading a newer version of this file. The held-back change may depend on
@@ -436,6 +436,8 @@ public final class ProposalGate implements TurnTaker {
                 changes.order().hurry(one.change().path());
             }
         }
+        awaitingReads.forEach(changes.order()::awaitsRead);
+
         verdicts.remove(LocalChangeFacts.NO_FILE);
         trees.outgoing().hold(verdicts);
         trees.backlog()

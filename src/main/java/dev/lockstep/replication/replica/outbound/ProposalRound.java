@@ -1,5 +1,6 @@
 package dev.lockstep.replication.replica.outbound;
 
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.Obstacle;
@@ -11,6 +12,7 @@ import dev.lockstep.replication.reconcile.Step;
 import dev.lockstep.replication.scan.LocalChange;
 import dev.lockstep.replication.scan.LocalChange.Held;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +36,14 @@ record ProposalRound(
         List<PendingChange<Inode>> pending,
         boolean isQuiet,
         OptionalLong retryAt) {
+    /// The causes of a wait that no transfer, outcome or drain ends.
+    private static final Set<HoldReason> AWAITING_READS = EnumSet.of(
+            HoldReason.UNREAD_WRITES,
+            HoldReason.UNSCANNED,
+            HoldReason.SKIPPED_VERSIONS,
+            HoldReason.NOT_PLANNED,
+            HoldReason.STUCK);
+
     static OrderPass<Inode> pass(List<PendingChange<Inode>> changes, long nowNanos) {
         return new OrderPass<>(changes, HoldReason::holdsOthers, nowNanos);
     }
@@ -78,6 +88,23 @@ record ProposalRound(
             facts.replaceAll(
                     change -> more.containsKey(change.subject()) ? change.heldBy(more.get(change.subject())) : change);
         }
+    }
+
+    /// Returns the ordered directories in which changes are held back, and only the scan can release them.
+    Set<RelativePath> directoriesAwaitingReads() {
+        Set<RelativePath> directories = new HashSet<>();
+        Set<PendingChange<Inode>> waiting = new HashSet<>();
+        for (Held one : held) {
+            if (one.change().ordered().isPresent()
+                    && AWAITING_READS.contains(one.hold().cause().reason())) {
+                directories.add(one.change().ordered().get());
+                waiting.add(one.change());
+            }
+        }
+        pending.stream()
+                .filter(change -> change.ordered().isPresent() && !waiting.contains(change))
+                .forEach(change -> directories.remove(change.ordered().orElseThrow()));
+        return directories;
     }
 
     /// Evaluates the ordering rules once, and adds each change to `sent` or to `held`.
