@@ -30,9 +30,8 @@ public final class HeapSizing {
     /// is the purpose of this value. The unused part of the old generation is not resident.
     private static final long BURST_OLD_BYTES = 384L << 20;
 
-    /// A burst is over after this many checks without a collection. Bulk work often comes in several steps, and
-    /// shrinking and growing between them would cost two full collections each time.
-    private static final int CALM_CHECKS = 25;
+    /// A burst is over after this many checks without a collection, even if the process is not idle.
+    private static final int CALM_CHECKS = 30;
 
     /// The process counts as idle if it has used less than 5 % of a core during this many checks.
     private static final int IDLE_CHECKS = 5;
@@ -122,7 +121,7 @@ public final class HeapSizing {
         }
         boolean isIdle = checks % IDLE_CHECKS == 0 && takeCpuTime().compareTo(IDLE_CPU_MAX) < 0;
         boolean isBurstOver = isInBurst && checks - lastCheckWithCollection >= CALM_CHECKS;
-        if (isBurstOver || (isIdle && !(isInBurst && hasAmpleMemory()))) {
+        if (isIdle || isBurstOver) {
             shrink();
         } else if (growsInBursts
                 && !isInBurst
@@ -135,11 +134,6 @@ public final class HeapSizing {
         }
         collectedMillis = collectingMillis();
         collections = total(GarbageCollectorMXBean::getCollectionCount);
-    }
-
-    /// A lower limit means that memory is scarce, so an idle process does not wait for the end of its burst.
-    private static boolean hasAmpleMemory() {
-        return Runtime.getRuntime().maxMemory() >= BURST_OLD_BYTES;
     }
 
     private void shrink() {
