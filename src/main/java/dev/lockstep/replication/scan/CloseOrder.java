@@ -429,7 +429,7 @@ public final class CloseOrder {
     /// Reports that the version that was read is waiting for unread writes. If its file has such writes too, the
     /// directory changes too fast to be read in one state, and only edits and deletions keep waiting for them.
     ///
-    /// @return whether this is news, so that the ordering rules may now decide differently
+    /// @return whether the file has just been marked, so that the ordering rules may now decide differently
     public boolean overlaps(RelativePath path) {
         ClosedFile file = closed.get(path);
         if (file == null || file.isOverlapping || !writes.isDemanded(path)) {

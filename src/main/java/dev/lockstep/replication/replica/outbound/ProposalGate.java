@@ -428,7 +428,6 @@ public final class ProposalGate implements TurnTaker {
                     && changes.order().overlaps(one.change().path())) {
                 one.change().ordered().ifPresent(awaitingReads::remove);
             }
-
             if (cause == HoldReason.NOT_PLANNED
                     || (cause == HoldReason.UNSCANNED && one.change().ordered().isPresent())) {
                 // The scan has postponed reading a newer version of this file. The held-back change may depend on
@@ -437,7 +436,6 @@ public final class ProposalGate implements TurnTaker {
             }
         }
         awaitingReads.forEach(changes.order()::awaitsRead);
-
         verdicts.remove(LocalChangeFacts.NO_FILE);
         trees.outgoing().hold(verdicts);
         trees.backlog()
