@@ -81,17 +81,21 @@ public final class TrainCommand implements Callable<Integer> {
     private void runIn(Path home) throws IOException, StartRefused, InterruptedException {
         startNodes(home);
         TrainingLoad load = new TrainingLoad(folders);
-        try (ApiServer api = ApiServer.start(new Address("127.0.0.1", 0), null, nodes.getFirst())) {
-            ApiClient client = ApiClient.connect(api.address().toString(), home, null);
+        try (ApiServer api = ApiServer.start(new Address("127.0.0.1", 0), null, nodes.getLast())) {
+            TrainingRequests requests =
+                    new TrainingRequests(ApiClient.connect(api.address().toString(), home, null));
             for (int edit = 0; edit < edits; edit++) {
                 load.edit(edit);
                 if (edit % 100 == 0) {
-                    client.get("/v1/status");
-                    client.get("/readyz");
+                    requests.askForStatus();
                 }
             }
-            load.bulkWork(files, mediumFiles);
+            load.writeTree(files, mediumFiles);
+            requests.mirror(TrainingLoad.TREE, Files.createDirectory(home.resolve("mirror")));
+            load.deleteTree();
+            requests.restoreDeleted(TrainingLoad.TREE);
         }
+
         trainServers(Files.createDirectory(home.resolve("servers")));
     }
 

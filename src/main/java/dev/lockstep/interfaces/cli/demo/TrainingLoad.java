@@ -18,6 +18,8 @@ import java.util.Set;
 /// The work that the training run does in the folders of one cluster. Each method returns when all folders have the
 /// result.
 final class TrainingLoad {
+    static final String TREE = "tree";
+
     private static final Duration ARRIVAL_MAX = Duration.ofMinutes(2);
     private static final int FILES_IN_DIRECTORY = 16;
     private static final int SMALL_WORDS = 100;
@@ -53,18 +55,21 @@ final class TrainingLoad {
         awaitContent("medium", content);
     }
 
-    /// Does what `cp -r`, `rsync`, `chmod -R` and `rm -r` do to a tree.
-    void bulkWork(int smallFiles, int mediumFiles) throws IOException, InterruptedException {
+    /// Does what `cp -r`, `rsync` and `chmod -R` do to a tree, which is then at [#TREE].
+    void writeTree(int smallFiles, int mediumFiles) throws IOException, InterruptedException {
         Tree tree = new Tree(smallFiles + mediumFiles, mediumFiles);
         tree.copy();
         tree.update();
         tree.changePermissions();
-        DurableFiles.removeTree(folders.getLast().resolve(Tree.TOP));
-        await("a deletion", Tree.TOP, Files::notExists);
+    }
+
+    void deleteTree() throws IOException, InterruptedException {
+        DurableFiles.removeTree(folders.getLast().resolve(TREE));
+        await("a deletion", TREE, Files::notExists);
     }
 
     private final class Tree {
-        private static final String TOP = "tree";
+
         private static final int UPDATED_EVERY = 3;
 
         private final int files;
@@ -82,7 +87,7 @@ final class TrainingLoad {
             Path outside = folder.resolveSibling("outside");
             for (int file = 0; file < files; file++) {
                 if (file == files / 2) {
-                    Files.move(outside.resolve(TOP), folder.resolve(TOP));
+                    Files.move(outside.resolve(TREE), folder.resolve(TREE));
                 }
                 Path path = (file < files / 2 ? outside : folder).resolve(name(file));
                 Files.createDirectories(path.getParent());
@@ -117,7 +122,7 @@ final class TrainingLoad {
 
         private static String name(int file) {
             int directory = file / FILES_IN_DIRECTORY;
-            return TOP + "/d" + directory / FILES_IN_DIRECTORY + "/d" + directory + "/f" + file;
+            return TREE + "/d" + directory / FILES_IN_DIRECTORY + "/d" + directory + "/f" + file;
         }
 
         /// The medium-sized files are spread evenly over the tree.
