@@ -91,9 +91,8 @@ final class SimulatedFolderRoot implements FolderRoot {
     }
 
     @Override
-    public @Nullable Stamp statWithLists(RelativePath path) throws FolderException {
-        Stamp stamp = stat(path);
-        return stamp == null ? null : disk.existing(top, path, "getxattr").inode.stampWithLists();
+    public Stamp withLists(RelativePath path, Stamp stamp) throws FolderException {
+        return stamp.completedBy(disk.existing(top, path, "getxattr").inode.stampWithLists());
     }
 
     @Override

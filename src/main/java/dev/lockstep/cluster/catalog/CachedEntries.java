@@ -1,31 +1,31 @@
 package dev.lockstep.cluster.catalog;
 
-import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Entry;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.HeapBudget;
-import dev.lockstep.cluster.catalog.records.Keys;
-import dev.lockstep.cluster.catalog.store.OrderedStore;
+import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.LruCache;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Caches recently read entries of an immutable set of catalog records. Without the cache, code that reads many
-/// files would read the same parent directories from the database again for each file. Thread-safe.
-final class CachedEntries implements OrderedStore.Records {
-    private final OrderedStore.Records records;
-    private final LruCache<Bytes, Bytes> entries;
+/// Caches recently read entries of an immutable state of the catalog. Without the cache, code that reads many files
+/// would read and decode the same parent directories again for each file. Thread-safe.
+final class CachedEntries {
+    /// The estimated heap bytes of an entry, without the parts whose size varies.
+    private static final int ENTRY_BYTES = 384;
 
-    CachedEntries(OrderedStore.Records records) {
-        this.records = records;
-        this.entries =
-                new LruCache<>(records::get, HeapBudget.CATALOG_CACHE.bytes(), Bytes::heapBytes, Bytes::heapBytes);
+    private final LruCache<EntryId, Entry> entries;
+
+    CachedEntries(Function<EntryId, @Nullable Entry> stored) {
+        this.entries = new LruCache<>(
+                stored,
+                HeapBudget.CATALOG_CACHE.bytes(),
+                _ -> 3 * Long.BYTES,
+                entry ->
+                        ENTRY_BYTES + IndexRecord.variableHeapBytes(entry.name(), entry.content(), entry.attributes()));
     }
 
-    @Override
-    public synchronized @Nullable Bytes get(Bytes key) {
-        return key.at(0) == Keys.ENTRY ? entries.get(key) : records.get(key);
-    }
-
-    @Override
-    public void scan(Bytes from, Bytes to, OrderedStore.Visitor visitor) {
-        records.scan(from, to, visitor);
+    synchronized @Nullable Entry get(EntryId id) {
+        return entries.get(id);
     }
 }

@@ -117,9 +117,21 @@ public final class Catalog implements AutoCloseable {
         private final OrderedStore.Records records;
         private final Summary summary;
 
+        private final @Nullable CachedEntries cached;
+
         View(OrderedStore.Records records, Summary summary) {
+            this(records, summary, null);
+        }
+
+        private View(OrderedStore.Records records, Summary summary, @Nullable CachedEntries cached) {
             this.records = records;
             this.summary = summary;
+            this.cached = cached;
+        }
+
+        /// Returns this view with a cache of its entries. The records must not change while it is used.
+        View cached() {
+            return new View(records, summary, new CachedEntries(this::entry));
         }
 
         OrderedStore.Records records() {
@@ -141,6 +153,9 @@ public final class Catalog implements AutoCloseable {
         }
 
         public @Nullable Entry entry(EntryId id) {
+            if (cached != null) {
+                return cached.get(id);
+            }
             Bytes stored = records.get(Keys.entry(id));
             return stored == null ? null : RecordCodec.entry(stored);
         }
@@ -388,6 +403,11 @@ public final class Catalog implements AutoCloseable {
         /// @param after the last record of the previous page, even if it has expired; null for the first page
         public List<HistoryRecord> superseded(@Nullable HistoryRecord after, int limit) {
             return new HistoryReader(records).superseded(after, limit);
+        }
+
+        /// Like [#superseded], but omits the record of a deletion that directly follows the deleted version.
+        public List<HistoryRecord> supersededVersions(@Nullable HistoryRecord after, int limit) {
+            return new HistoryReader(records).supersededVersions(after, limit);
         }
 
         /// Returns the history records of the versions that were replaced or deleted after `logIndex`.
@@ -817,7 +837,7 @@ public final class Catalog implements AutoCloseable {
             lock.readLock().unlock();
         }
         try (pin) {
-            return reader.apply(new View(new CachedEntries(pin), now));
+            return reader.apply(new View(pin, now).cached());
         }
     }
 

@@ -71,7 +71,7 @@ public final class CatalogAsOf {
     /// Returns a view of the earlier tree. Only the entries are reconstructed: the view still reports the current
     /// totals and the current history.
     public Catalog.View view() {
-        return new Catalog.View(new CachedEntries(new Undone(UnaryOperator.identity())), now.summary());
+        return new Catalog.View(new Undone(UnaryOperator.identity()), now.summary()).cached();
     }
 
     /// Like [#view()], but the caller can replace the content of each entry that has changed since.
@@ -83,7 +83,7 @@ public final class CatalogAsOf {
             Entry shown = replacement.apply(entry);
             return shown.equals(entry) ? stored : RecordCodec.encode(shown);
         };
-        return new Catalog.View(new CachedEntries(new Undone(encoded)), now.summary());
+        return new Catalog.View(new Undone(encoded), now.summary()).cached();
     }
 
     /// Returns the earlier log index.

@@ -125,23 +125,31 @@ final class HistoryReader {
     }
 
     List<HistoryRecord> superseded(@Nullable HistoryRecord after, int limit) {
-        Bytes from = after == null
+        return supersededAfter(supersededKey(after), limit, false);
+    }
+
+    List<HistoryRecord> supersededVersions(@Nullable HistoryRecord after, int limit) {
+        return supersededAfter(supersededKey(after), limit, true);
+    }
+
+    private static Bytes supersededKey(@Nullable HistoryRecord record) {
+        return record == null
                 ? Keys.first(Keys.SUPERSEDED)
-                : Keys.superseded(after.superseded().orElseThrow().by(), after.entry(), after.revision());
-        return supersededAfter(from, limit);
+                : Keys.superseded(record.superseded().orElseThrow().by(), record.entry(), record.revision());
     }
 
     List<HistoryRecord> supersededSince(long logIndex, int limit) {
         Revision first = new Revision(logIndex + 1, 0);
-        return supersededAfter(Keys.superseded(first, EntryId.ROOT, Revision.NONE), limit);
+        return supersededAfter(Keys.superseded(first, EntryId.ROOT, Revision.NONE), limit, false);
     }
 
-    private List<HistoryRecord> supersededAfter(Bytes from, int limit) {
+    private List<HistoryRecord> supersededAfter(Bytes from, int limit, boolean omitsDeletions) {
         List<Bytes> keys = new ArrayList<>();
-        records.scan(
-                from,
-                Keys.after(Keys.SUPERSEDED),
-                (key, _) -> keys.size() < limit && (key.equals(from) || keys.add(key)));
+        records.scan(from, Keys.after(Keys.SUPERSEDED), (key, _) -> {
+            boolean isOmitted = key.equals(from)
+                    || (omitsDeletions && Keys.isSupersededTogether(keys.isEmpty() ? from : keys.getLast(), key));
+            return keys.size() < limit && (isOmitted || keys.add(key));
+        });
         List<HistoryRecord> lines = new ArrayList<>();
         for (Bytes each : keys) {
             Bytes key = History.recordKey(each);

@@ -42,7 +42,9 @@ public record MemberList(
     }
 
     public List<Member> all() {
-        return Stream.concat(voters.stream(), learners.stream()).toList();
+        return learners.isEmpty()
+                ? voters
+                : Stream.concat(voters.stream(), learners.stream()).toList();
     }
 
     public static boolean has(List<Member> members, StoreId store) {

@@ -103,10 +103,11 @@ final class Prefixes {
 
     private static @Nullable Prefix find(Location directory, Digest digest) throws IOException {
         Stamp link = directory.root().stat(link(directory, digest));
+        if (link == null || link.kind() != Kind.SYMLINK) {
+            return null;
+        }
         Matcher target = TARGET.matcher(
-                link == null || link.kind() != Kind.SYMLINK
-                        ? ""
-                        : directory.root().readlink(link(directory, digest)).toUtf8());
+                directory.root().readlink(link(directory, digest)).toUtf8());
         if (!target.matches()) {
             return null;
         }

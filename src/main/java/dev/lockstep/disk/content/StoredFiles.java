@@ -42,6 +42,7 @@ public final class StoredFiles {
     private final RelativePath staged;
     private final RelativePath history;
     private final Optional<OuterHistory> outer;
+    private final List<Location> historyDirectories;
     private final PartialDownloads partialDownloads;
     private final AtomicLong parts = new AtomicLong();
     /// The stat data of the files that are known to match their digests.
@@ -65,6 +66,9 @@ public final class StoredFiles {
         this.staged = staged;
         this.history = history;
         this.partialDownloads = partialDownloads;
+        Location inner = new Location(state, history, false);
+        this.historyDirectories =
+                outer.map(one -> List.of(inner, one.directory())).orElseGet(() -> List.of(inner));
     }
 
     /// Drops the cached verification result for a digest, so that the next check reads the file again.
@@ -101,13 +105,14 @@ public final class StoredFiles {
     /// Returns the directories of the history. A content moves from the first to the second, if there is one, so a
     /// search in this order cannot miss it.
     List<Location> historyDirectories() {
-        Location inner = new Location(state, history, false);
-        return outer.map(one -> List.of(inner, one.directory())).orElseGet(() -> List.of(inner));
+        return historyDirectories;
     }
 
     private List<Location> historyFiles(Digest digest) {
         Name name = Name.of(digest.toString());
-        return historyDirectories().stream().map(one -> one.child(name)).toList();
+        List<Location> files = new ArrayList<>(historyDirectories.size());
+        historyDirectories.forEach(directory -> files.add(directory.child(name)));
+        return files;
     }
 
     /// Returns the history file with this digest without verifying it, or null if there is none.
@@ -122,7 +127,7 @@ public final class StoredFiles {
     }
 
     /// Like [#verifyOrRemove], for the history file with this digest.
-    boolean verifyOld(Digest digest) throws IOException {
+    public boolean verifyOld(Digest digest) throws IOException {
         for (Location file : historyFiles(digest)) {
             if (verifyOrRemove(file, digest)) {
                 return true;

@@ -112,8 +112,15 @@ public interface FolderRoot extends AutoCloseable {
     /// Like [#stat], but also reads the access control lists.
     ///
     /// @throws FolderException [Errno#NOT_FOUND] if the entry is removed before its lists are read
-    @Nullable
-    Stamp statWithLists(RelativePath path) throws FolderException;
+    default @Nullable Stamp statWithLists(RelativePath path) throws FolderException {
+        Stamp stamp = stat(path);
+        return stamp == null ? null : withLists(path, stamp);
+    }
+
+    /// Adds the access control lists to the stat data that the caller has just read at the path.
+    ///
+    /// @throws FolderException [Errno#NOT_FOUND] if the entry has been removed since
+    Stamp withLists(RelativePath path, Stamp stamp) throws FolderException;
 
     /// Returns the extended attributes of an entry, or null if they cannot be read.
     @Nullable

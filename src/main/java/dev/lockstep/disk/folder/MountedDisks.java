@@ -87,15 +87,21 @@ public final class MountedDisks {
     /// Returns the current stat data of a directory that is in the folder index, and checks whether its disk is
     /// still mounted.
     ///
+    /// @param seen the stat data that the caller has just read at the path
     /// @param recorded the stat data of the directory in the folder index
     /// @param around the file system of the parent directory
     /// @param holdsAny whether the folder index has entries in the directory
     /// @throws FolderException [Errno#OTHER_DEVICE] if the directory's disk is unmounted or hidden by another
     ///     mount
-    public @Nullable Stamp stat(
-            FolderRoot root, RelativePath path, Stamp recorded, long around, BooleanSupplier holdsAny)
+    public @Nullable Stamp check(
+            FolderRoot root,
+            RelativePath path,
+            @Nullable Stamp seen,
+            Stamp recorded,
+            long around,
+            BooleanSupplier holdsAny)
             throws FolderException {
-        Stamp now = root.stat(path);
+        Stamp now = seen;
         if (now != null && isRenumbered(recorded, now)) {
             if (recorded.device() == around) {
                 // The directory is a bind mount from the same disk as its parent. The folder index still has

@@ -21,7 +21,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,15 +106,10 @@ public final class NativeFolderRoot implements FolderRoot {
 
     @Override
     public boolean isInPlace() throws IOException {
-        if (!Files.isDirectory(location)) {
-            return false;
-        }
-        try (NativeFolderRoot now = open(location)) {
-            return now.deviceStamp().isSameInode(deviceStamp());
-        } catch (FolderException gone) {
-            gone.rethrowUnless(Errno.NOT_FOUND, Errno.NOT_DIRECTORY);
-            return false;
-        }
+        Stamp own = deviceStamp();
+        Bytes path = PathBytes.of(location.toAbsolutePath());
+        return descriptor.use((scratch, _) -> Statx.readTarget(scratch, WORKING_DIRECTORY, scratch.put(path)) >= 0
+                && new Statx(scratch).stamp().isSameInode(own));
     }
 
     long uniqueMount() throws FolderException {
@@ -212,9 +206,8 @@ public final class NativeFolderRoot implements FolderRoot {
     }
 
     @Override
-    public @Nullable Stamp statWithLists(RelativePath path) throws FolderException {
-        Stamp stamp = stat(path);
-        if (stamp == null || (stamp.kind() != Kind.FILE && stamp.kind() != Kind.DIRECTORY)) {
+    public Stamp withLists(RelativePath path, Stamp stamp) throws FolderException {
+        if (stamp.kind() != Kind.FILE && stamp.kind() != Kind.DIRECTORY) {
             return stamp;
         }
         return descriptor.use((scratch, _) -> {

@@ -42,6 +42,11 @@ final class Statx {
         return read(scratch, directory, path, NO_FOLLOW);
     }
 
+    /// Like [#read], but follows symlinks.
+    static int readTarget(Scratch scratch, int directory, long path) {
+        return read(scratch, directory, path, 0);
+    }
+
     /// Reads the stat data of an open descriptor into [Scratch#struct()]. This also overwrites the path buffer of
     /// `scratch`.
     static int readOpen(Scratch scratch, int descriptor) {

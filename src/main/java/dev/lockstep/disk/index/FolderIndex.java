@@ -41,8 +41,8 @@ public final class FolderIndex implements AutoCloseable {
     private static final byte PROPOSAL = 'o';
     /// The database key under which a clean shutdown stores the number of records, the total file size, the
     /// [KeyCeilings] and the start of the [NewNames]. They are not stored if the folder has hard links, or several
-    /// local files for one catalog entry. Every release removes the key at startup, and older ones store only its
-    /// first numbers.
+    /// local files for one name or catalog entry. Every release removes the key at startup, and older ones store
+    /// only its first numbers.
     private static final byte[] RECORD_COUNT = {'n'};
 
     private static final int RECORD_COUNT_BYTES = 3 * Long.BYTES + KeyCeilings.BYTES;
@@ -72,23 +72,25 @@ public final class FolderIndex implements AutoCloseable {
     private @Nullable Workspace workspace;
     private final KeyCeilings ceilings = new KeyCeilings();
     private final NewNames newNames = new NewNames();
-    private final LruCache<Inode, IndexRecord> records = new LruCache<>(
-            inode -> ceilings.mayInclude(inode) ? readRecord(inode) : null,
-            10 * CACHE_PART_BYTES,
-            _ -> Inode.HEAP_BYTES,
-            IndexRecord::heapBytes);
-    private final LruCache<DiskName, Inode> diskNames = new LruCache<>(
-            diskName -> newNames.mayInclude(diskName) ? readInode(diskNameKey(diskName)) : null,
-            4 * CACHE_PART_BYTES,
-            diskName -> 2 * Inode.HEAP_BYTES + diskName.name().heapBytes(),
-            _ -> Inode.HEAP_BYTES);
-    private final LruCache<EntryId, Inode> mains = new LruCache<>(
-            id -> ceilings.mayInclude(id) ? readInode(key(BY_ENTRY, id.value())) : null,
-            2 * CACHE_PART_BYTES,
-            _ -> 3 * Long.BYTES,
-            _ -> Inode.HEAP_BYTES);
     private final List<Write> pending = new ArrayList<>();
-
+    private final LruCache<Inode, IndexRecord> records =
+            new LruCache<>(this::load, 10 * CACHE_PART_BYTES, _ -> Inode.HEAP_BYTES, IndexRecord::heapBytes);
+    private final LookupTable<DiskName> diskNames = new LookupTable<>(
+            new LruCache<>(
+                    diskName -> newNames.mayInclude(diskName) ? readInode(diskNameKey(diskName)) : null,
+                    4 * CACHE_PART_BYTES,
+                    diskName -> 2 * Inode.HEAP_BYTES + diskName.name().heapBytes(),
+                    _ -> Inode.HEAP_BYTES),
+            FolderIndex::diskNameKey,
+            pending);
+    private final LookupTable<EntryId> mains = new LookupTable<>(
+            new LruCache<>(
+                    id -> ceilings.mayInclude(id) ? readInode(entryKey(id)) : null,
+                    2 * CACHE_PART_BYTES,
+                    _ -> 3 * Long.BYTES,
+                    _ -> Inode.HEAP_BYTES),
+            FolderIndex::entryKey,
+            pending);
     private final ByteBuffer encoding = ByteBuffer.allocate(RecordBytes.BYTES_MAX);
     private long entries;
     private long fileBytes;
@@ -115,17 +117,33 @@ public final class FolderIndex implements AutoCloseable {
                 return true;
             });
             newNames.begin(0);
+            diskNames.begin(countKeys(BY_DISK_NAME));
+            mains.begin(countKeys(BY_ENTRY));
         } else {
             ByteBuffer in = ByteBuffer.wrap(count);
             entries = in.getLong();
             fileBytes = in.getLong();
             ceilings.readFrom(in);
             newNames.begin(in.getLong());
+            diskNames.begin(entries);
+            mains.begin(entries);
         }
         if (count != null) {
             write(List.of(new Write(RECORD_COUNT, null)));
         }
         convertOldNotes();
+    }
+
+    private long countKeys(byte table) {
+        long[] keys = {0};
+        store.scan(new byte[] {table}, (_, _) -> ++keys[0] > 0);
+        return keys[0];
+    }
+
+    /// Returns whether every record is the one to which its name and its entry id lead. That follows from the
+    /// counts, because each key leads to a record that has this key.
+    private boolean areKeysUnique() {
+        return diskNames.size() == entries && mains.size() == entries;
     }
 
     /// Moves what release 1.2 has noted beside the records into the records. Each note is converted atomically.
@@ -147,7 +165,7 @@ public final class FolderIndex implements AutoCloseable {
                 ByteBuffer.allocate(RECORD_COUNT_BYTES).putLong(entries).putLong(fileBytes);
         ceilings.writeTo(count);
         count.putLong(newNames.latestBirthNanos());
-        write(hasSpares || hasLinks ? List.of() : List.of(new Write(RECORD_COUNT, count.array())));
+        write(hasSpares || hasLinks || !areKeysUnique() ? List.of() : List.of(new Write(RECORD_COUNT, count.array())));
     }
 
     private void updateFlags(Inode inode, boolean isSpare) {
@@ -222,9 +240,8 @@ public final class FolderIndex implements AutoCloseable {
     }
 
     private void setName(IndexRecord record, @Nullable Inode file) {
+        diskNames.set(record.diskName(), file);
         newNames.add(record.diskName());
-        diskNames.put(record.diskName(), file);
-        pending.add(new Write(diskNameKey(record.diskName()), file == null ? null : key(file)));
         if (record.content().isDirectory()) {
             directoryNames.accept(record.diskName());
         }
@@ -247,6 +264,12 @@ public final class FolderIndex implements AutoCloseable {
         return inode == null ? null : records.get(inode);
     }
 
+    /// Like [#at(DiskName)], but needs one read less if the name is still recorded for the file that has it on disk.
+    public synchronized @Nullable IndexRecord at(DiskName diskName, Inode onDisk) {
+        var _ = records.get(onDisk);
+        return at(diskName);
+    }
+
     /// @return the record at the path, or null if there is no record; the root never has a record
     public @Nullable IndexRecord at(RelativePath path) {
         IndexRecord record = null;
@@ -266,6 +289,20 @@ public final class FolderIndex implements AutoCloseable {
         return inode == null ? null : records.get(inode);
     }
 
+    /// Reads a record into the cache. Its name and its entry id are usually looked up next, so they are cached too.
+    private @Nullable IndexRecord load(Inode inode) {
+        return rememberKeys(ceilings.mayInclude(inode) ? readRecord(inode) : null);
+    }
+
+    /// Caches the keys of a current record if they certainly lead to it, and returns the record.
+    private @Nullable IndexRecord rememberKeys(@Nullable IndexRecord record) {
+        if (record != null && areKeysUnique()) {
+            diskNames.remember(record.diskName(), record.inode());
+            mains.remember(record.id(), record.inode());
+        }
+        return record;
+    }
+
     private @Nullable IndexRecord readRecord(Inode inode) {
         byte[] value = store.get(key(BY_INODE, inode));
         return value == null ? null : RecordBytes.decode(value);
@@ -279,8 +316,7 @@ public final class FolderIndex implements AutoCloseable {
     /// Like [#main], for many entries in one call. Entries without a record are omitted. Does not fill the caches.
     public Map<EntryId, IndexRecord> mains(Collection<EntryId> ids) {
         write();
-        List<byte[]> entryKeys =
-                ids.stream().map(id -> key(BY_ENTRY, id.value())).toList();
+        List<byte[]> entryKeys = ids.stream().map(FolderIndex::entryKey).toList();
         List<byte[]> keys = new ArrayList<>();
         store.getAll(entryKeys).forEach(inode -> keys.add(key(BY_INODE, inode(inode, 0))));
         Map<EntryId, IndexRecord> found = new HashMap<>();
@@ -339,9 +375,15 @@ public final class FolderIndex implements AutoCloseable {
                 .toList();
         for (IndexRecord child : children) {
             records.prime(child.inode(), child);
-            diskNames.prime(child.diskName(), child.inode());
+            diskNames.remember(child.diskName(), child.inode());
+            var _ = rememberKeys(child);
         }
         return children;
+    }
+
+    /// Like [#below(Inode, Predicate)], without reading the records.
+    public void filesBelow(Inode directory, Predicate<Inode> visitor) {
+        scan(key(BY_DISK_NAME, directory), (_, value) -> visitor.test(inode(value, 0)));
     }
 
     /// Passes the names of a directory's children to the visitor, without reading their records.
@@ -378,6 +420,11 @@ public final class FolderIndex implements AutoCloseable {
     public boolean holdsAny(Inode directory) {
         write();
         return store.hasAny(key(BY_DISK_NAME, directory));
+    }
+
+    /// Returns false if no recorded file has several names.
+    public boolean mayHaveLinks() {
+        return hasLinks;
     }
 
     /// Returns the records of a file, one for each of its hard links.
@@ -472,7 +519,7 @@ public final class FolderIndex implements AutoCloseable {
     /// Like [#put], but buffers the record in memory until the next write to the database. Use this if several
     /// records must be written together, or if a scan could rebuild the record after a crash.
     public synchronized void putLater(IndexRecord record) {
-        IndexRecord before = records.get(record.inode());
+        IndexRecord before = rememberKeys(records.get(record.inode()));
         removeKeys(before, record);
         entries += before == null ? 1 : 0;
         add(record, before);
@@ -574,7 +621,6 @@ public final class FolderIndex implements AutoCloseable {
         Inode file = record.inode();
         byte[] inode = key(file);
         updateFlags(file, record.isSpare());
-        ceilings.add(record);
         count(record);
         fileBytes += record.content().fileBytes()
                 - (before == null ? 0 : before.content().fileBytes());
@@ -583,16 +629,15 @@ public final class FolderIndex implements AutoCloseable {
         records.put(
                 file, record.stamp().lists() == null ? record.with(Owners.withoutLists(record.attributes())) : record);
         pending.add(new Write(key(BY_INODE, file), RecordBytes.encode(record, encoding)));
-        // No key refers to a file without a record, so the keys of a new record are written without a lookup.
-        if (before == null || !file.equals(diskNames.get(record.diskName()))) {
+        if (!file.equals(diskNames.get(record.diskName()))) {
             setName(record, file);
         }
         if (record.isSpare()) {
             pending.add(new Write(with(key(SPARE, record.id().value()), inode), NOTHING));
-        } else if (before == null || !file.equals(mains.get(record.id()))) {
-            mains.put(record.id(), file);
-            pending.add(new Write(key(BY_ENTRY, record.id().value()), inode));
+        } else if (!file.equals(mains.get(record.id()))) {
+            mains.set(record.id(), file);
         }
+        ceilings.add(record);
         if (record.content() instanceof Content.File content
                 && (before == null || !before.content().equals(content))) {
             pending.add(new Write(with(contentPrefix(content.digest()), inode), NOTHING));
@@ -600,7 +645,7 @@ public final class FolderIndex implements AutoCloseable {
     }
 
     private @Nullable IndexRecord take(Inode file) {
-        IndexRecord before = records.get(file);
+        IndexRecord before = rememberKeys(records.get(file));
         if (before != null) {
             removeKeys(before, null);
             records.put(file, null);
@@ -629,8 +674,7 @@ public final class FolderIndex implements AutoCloseable {
             pending.add(new Write(with(key(SPARE, before.id().value()), key(file)), null));
         }
         if (!isSameEntry && file.equals(mains.get(before.id()))) {
-            mains.put(before.id(), null);
-            pending.add(new Write(key(BY_ENTRY, before.id().value()), null));
+            mains.set(before.id(), null);
         }
         if (before.content() instanceof Content.File content
                 && (next == null || !next.content().equals(content))) {
@@ -728,7 +772,11 @@ public final class FolderIndex implements AutoCloseable {
         return out.array();
     }
 
-    private static byte[] key(Inode inode) {
+    private static byte[] entryKey(EntryId id) {
+        return key(BY_ENTRY, id.value());
+    }
+
+    static byte[] key(Inode inode) {
         ByteBuffer out = ByteBuffer.allocate(Inode.BYTES);
         RecordBytes.put(out, inode);
         return out.array();

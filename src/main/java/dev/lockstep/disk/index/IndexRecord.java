@@ -3,6 +3,7 @@ package dev.lockstep.disk.index;
 import dev.lockstep.base.model.Attributes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Name;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import java.util.Optional;
@@ -199,12 +200,12 @@ public record IndexRecord(
     }
 
     int heapBytes() {
-        return 416 + variableHeapBytes(diskName, content, attributes);
+        return 416 + variableHeapBytes(diskName.name(), content, attributes);
     }
 
     /// Estimates the heap bytes of those parts of a file's description whose size varies.
-    public static int variableHeapBytes(DiskName diskName, Content content, Attributes attributes) {
-        return diskName.name().heapBytes()
+    public static int variableHeapBytes(Name name, Content content, Attributes attributes) {
+        return name.heapBytes()
                 + (content instanceof Content.Symlink link ? link.target().size() : 0)
                 + 2 * attributes.variableBytes();
     }

@@ -67,9 +67,11 @@ public final class LruCache<K, V> {
         unwritten.clear();
     }
 
-    /// Caches a value that the caller has read from the store.
+    /// Caches the current value of a key, unless the key is cached already.
     void prime(K key, V value) {
-        var _ = add(key, value, 0);
+        if (!values.containsKey(key) && !unwritten.containsKey(key)) {
+            var _ = add(key, value, 0);
+        }
     }
 
     private Cached<V> add(K key, @Nullable V value, long putIn) {

@@ -48,8 +48,14 @@ public final class Xattrs {
     /// Returns the stat data of an entry with its access control lists and its replicated extended attributes, or
     /// null if the entry does not exist.
     public @Nullable Stamp stat(FolderRoot root, RelativePath path) throws FolderException {
-        Stamp stamp = root.statWithLists(path);
-        return stamp == null || !mayHaveAny(stamp) ? stamp : with(stamp, root.localAttributes(path));
+        Stamp stamp = root.stat(path);
+        return stamp == null ? null : complete(root, path, stamp);
+    }
+
+    /// Like [#stat], if the caller has just read the stat data.
+    public Stamp complete(FolderRoot root, RelativePath path, Stamp found) throws FolderException {
+        Stamp stamp = root.withLists(path, found);
+        return mayHaveAny(stamp) ? with(stamp, root.localAttributes(path)) : stamp;
     }
 
     /// Like [#stat], for an open file.

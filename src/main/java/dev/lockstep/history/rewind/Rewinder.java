@@ -322,9 +322,10 @@ public final class Rewinder {
                 return;
             }
             Holders holders = search.holders(
-                    elsewhere.stream().map(one -> one.content().digest()).toList());
+                    elsewhere.stream().map(one -> one.content().digest()).toList(), false);
             for (Needed one : elsewhere) {
-                if (holders.of(one.content().digest()).isEmpty()) {
+                Digest digest = one.content().digest();
+                if (holders.of(digest).isEmpty() && !store.has(digest)) {
                     count.lose(one.kind(), one.path().toString());
                 }
             }

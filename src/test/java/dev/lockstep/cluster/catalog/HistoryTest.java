@@ -325,6 +325,20 @@ final class HistoryTest {
     }
 
     @Test
+    void listOfOldVersionsOmitsDeletionsOnEveryPage() {
+        scene.file("a", "one");
+        scene.file("b", "one");
+        scene.outcome(NODE1, scene.delete(scene.at("a")));
+        scene.outcome(NODE1, scene.delete(scene.at("b")));
+
+        List<HistoryRecord> first = scene.catalog.read(view -> view.supersededVersions(null, 1));
+        List<HistoryRecord> rest = scene.catalog.read(view -> view.supersededVersions(first.getLast(), 10));
+
+        assertThat(lines(first)).containsExactly("1.0 CREATED");
+        assertThat(lines(rest)).containsExactly("2.0 CREATED");
+    }
+
+    @Test
     void snapshotIncludesTheVersionHistory() throws IOException {
         scene.file("a", "one");
         edit(scene, "a", "two");

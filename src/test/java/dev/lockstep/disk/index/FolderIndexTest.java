@@ -148,6 +148,46 @@ final class FolderIndexTest {
         }
     }
 
+    /// Reading a record caches its keys only if no other record can have them.
+    @Test
+    void keysLeadToTheStoredFilesAfterTheRecordsWereRead() {
+        List<EntryId> ids = IntStream.rangeClosed(1, FEW).mapToObj(EntryId::new).toList();
+        for (int round = 0; round < STEPS; round++) {
+            MemoryIndexStore store = new MemoryIndexStore();
+            FolderIndex index = new FolderIndex(store);
+            for (int step = 0; step < FEW; step++) {
+                write(index);
+                index.write();
+                if (random.nextBoolean()) {
+                    index.close();
+                }
+                index = new FolderIndex(store);
+                IntStream.range(0, FEW).mapToObj(FolderIndexTest::inode).forEach(index::record);
+
+                assertThat(present(ids.stream().map(index::main)))
+                        .containsExactlyInAnyOrderElementsOf(index.mains(ids).values());
+                for (int name = 0; name < FEW; name++) {
+                    assertThat(index.at(diskName(name))).isEqualTo(index.storedAt(diskName(name)));
+                }
+            }
+        }
+    }
+
+    @Test
+    void nameAndEntryOfARecordThatWasReadNeedNoFurtherRead() {
+        MemoryIndexStore store = new MemoryIndexStore();
+        IndexRecord record = record().spare(false);
+        new FolderIndex(store).put(record);
+        FolderIndex index = new FolderIndex(store);
+
+        assertThat(index.record(record.inode())).isEqualTo(record);
+        store.clear(new byte[] {'p'});
+        store.clear(new byte[] {'e'});
+
+        assertThat(index.at(record.diskName())).isEqualTo(record);
+        assertThat(index.main(record.id())).isEqualTo(record);
+    }
+
     private static List<IndexRecord> present(Stream<@Nullable IndexRecord> some) {
         return some.filter(Objects::nonNull).toList();
     }

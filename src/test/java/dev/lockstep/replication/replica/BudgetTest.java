@@ -260,7 +260,7 @@ final class BudgetTest {
 
         assertThat(Files.getPosixFilePermissions(solo.folder.resolve(paths.getLast())))
                 .hasSize(2);
-        work.assertWithin(new Work(10.5, 1.5, 0.0, 1.0, 4.5, 23));
+        work.assertWithin(new Work(9.5, 1.5, 0.0, 1.0, 4.5, 23));
         assertThat(count(() -> solo.barrier(true)).hashPasses())
                 .as("in the next rescan")
                 .isZero();

@@ -229,6 +229,13 @@ public final class Keys {
         return Bytes.wrap(put(key, revision).array());
     }
 
+    /// Returns whether two [#superseded] keys name the same change of the same entry. Only a deletion has two such
+    /// keys: first that of the deleted version, and then its own.
+    public static boolean isSupersededTogether(Bytes one, Bytes other) {
+        int end = 1 + REVISION_BYTES + Long.BYTES;
+        return one.size() == other.size() && Arrays.equals(one.unsafeArray(), 0, end, other.unsafeArray(), 0, end);
+    }
+
     public static long supersededIndex(Bytes key) {
         return revision(key, 1).logIndex();
     }

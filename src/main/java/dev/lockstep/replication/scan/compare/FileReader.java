@@ -12,13 +12,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and hashes files. A result always describes one consistent state of a file, which is verified by
@@ -30,6 +30,8 @@ final class FileReader {
     private static final int BUFFER_BYTES = 1 << 16;
     /// The stat data is checked again after this many bytes, so that a read is aborted early if the file changes.
     private static final long STRETCH_BYTES = 16L << 20;
+
+    private static final Comparator<Content.File> BY_SIZE = Comparator.comparingLong(Content.File::sizeBytes);
 
     private final FolderRoot root;
     private final Xattrs xattrs;
@@ -84,14 +86,14 @@ final class FileReader {
 
     /// Returns the earlier versions of the file that are shorter than the current version, shortest first.
     private static List<Content.File> shorter(Set<Content> earlier, Stamp now) {
-        return earlier.isEmpty()
-                ? List.of()
-                : earlier.stream()
-                        .flatMap(one -> one instanceof Content.File file && file.sizeBytes() < now.sizeBytes()
-                                ? Stream.of(file)
-                                : Stream.empty())
-                        .sorted(Comparator.comparingLong(Content.File::sizeBytes))
-                        .toList();
+        List<Content.File> shorter = new ArrayList<>();
+        for (Content one : earlier) {
+            if (one instanceof Content.File file && file.sizeBytes() < now.sizeBytes()) {
+                shorter.add(file);
+            }
+        }
+        shorter.sort(BY_SIZE);
+        return shorter;
     }
 
     private static boolean isAnyPrefix(Set<Content> prefixes) {

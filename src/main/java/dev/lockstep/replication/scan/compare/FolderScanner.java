@@ -170,7 +170,7 @@ public final class FolderScanner {
             if (diskName != null) {
                 return compare(path, diskName, cause, mayGrow);
             }
-            IndexRecord recorded = index.at(path);
+            IndexRecord recorded = index.mayHaveLinks() ? index.at(path) : null;
             if (recorded != null) {
                 compareRemainingLinks(Item.of(recorded), null);
             }
@@ -286,7 +286,7 @@ public final class FolderScanner {
     }
 
     private @Nullable Inode enter(RelativePath path, DiskName diskName) throws IOException {
-        Stamp stamp = stat(path, diskName, index.at(diskName));
+        Stamp stamp = stat(path, diskName);
         if (stamp == null || stamp.kind() != Kind.DIRECTORY || isLeftOut(path, diskName, stamp)) {
             return null;
         }
@@ -303,24 +303,26 @@ public final class FolderScanner {
     ///
     /// @throws FolderException also if the path is the mount point of a disk that is not mounted, so that the
     ///     files of that disk are not treated as deleted
-    private @Nullable Stamp stat(RelativePath path, DiskName diskName, @Nullable IndexRecord recorded)
-            throws IOException {
+    private @Nullable Stamp stat(RelativePath path, DiskName diskName) throws IOException {
+        Stamp found = root.stat(path);
+        IndexRecord recorded = found == null ? index.at(diskName) : index.at(diskName, Inode.of(found, diskName));
         Item now = recorded == null ? null : observation.item(recorded.inode());
         boolean isMoved = now != null && !now.diskName().equals(diskName);
         return recorded == null || isMoved || !recorded.content().isDirectory()
-                ? root.stat(path)
+                ? found
                 : root.disks()
-                        .stat(
+                        .check(
                                 root,
                                 path,
+                                found,
                                 recorded.stamp(),
                                 diskName.directory().device(),
                                 () -> index.holdsAny(recorded.inode()));
     }
 
     private ScanResult compare(RelativePath path, DiskName diskName, Cause cause, boolean mayGrow) throws IOException {
+        Stamp stamp = stat(path, diskName);
         IndexRecord recorded = index.at(diskName);
-        Stamp stamp = stat(path, diskName, recorded);
         Item before = observation.at(diskName);
         if (before != null) {
             compareRemainingLinks(before, stamp);
@@ -485,8 +487,7 @@ public final class FolderScanner {
     /// Adds the access control lists and the extended attributes to stat data that lacks them.
     private Stamp withLists(RelativePath path, Stamp stamp) throws IOException {
         boolean isIncomplete = stamp.lists() == null || owners.xattrs().isIncomplete(stamp);
-        Stamp now = isIncomplete ? owners.xattrs().stat(root, path) : null;
-        return now == null ? stamp : stamp.completedBy(now);
+        return isIncomplete ? owners.xattrs().complete(root, path, stamp.with(null)) : stamp;
     }
 
     private ScanResult compareFile(

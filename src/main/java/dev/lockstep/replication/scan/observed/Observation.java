@@ -135,8 +135,8 @@ public final class Observation implements Disk {
     @Override
     public boolean holdsOnly(Inode directory, Set<Inode> files) {
         AtomicBoolean isOnly = new AtomicBoolean(files.containsAll(byDirectory.getOrDefault(directory, Set.of())));
-        index.below(directory, record -> {
-            if (!files.contains(record.inode()) && !isDiffering(record.inode())) {
+        index.filesBelow(directory, file -> {
+            if (!files.contains(file) && !isDiffering(file)) {
                 isOnly.set(false);
             }
             return isOnly.get();
@@ -184,7 +184,7 @@ public final class Observation implements Disk {
     }
 
     private static int heapBytes(Item item) {
-        return CHANGE_BYTES + IndexRecord.variableHeapBytes(item.diskName(), item.content(), item.attributes());
+        return CHANGE_BYTES + IndexRecord.variableHeapBytes(item.diskName().name(), item.content(), item.attributes());
     }
 
     /// Returns the number of files that are new or differ from their index record.
