@@ -99,8 +99,10 @@ final class Rules {
     ///
     /// @return the outcome of the first change if all changes are accepted; otherwise an overruled outcome
     private Outcome conditional(Change.Conditional conditional) {
-        if (!conditional.expected().stream().allMatch(this::holds)) {
-            return NOT_AS_EXPECTED;
+        for (Change.Expected expected : conditional.expected()) {
+            if (!holds(expected)) {
+                return NOT_AS_EXPECTED;
+            }
         }
         if (conditional.changes().size() == 1 && conditional.changes().getFirst() instanceof Change.Delete delete) {
             // A deletion that is not accepted changes nothing. It therefore needs no rollback, and the costly

@@ -52,7 +52,7 @@ public final class CommandCodec {
     public static final int FORMAT_MIN = 7;
 
     /// The first log format in which a precondition ([Change.Expected]) can also require unchanged attributes.
-    private static final int LAST_CHANGE = 2;
+    static final int LAST_CHANGE = 2;
 
     /// The first log format that supports [Change.Mark], [Change.Finish] and [Change.Undone].
     private static final int MARKS = 3;
@@ -114,7 +114,8 @@ public final class CommandCodec {
     /// The first format in which the history and the journal store an overlong path as a [ShortenedPath].
     public static final int SHORTENED_PATHS = 8;
 
-    /// The first format in which consecutive paths in one directory name that directory once.
+    /// The first format in which consecutive paths in one directory name that directory once, and in which
+    /// consecutive changes with the same preconditions list them once.
     static final int RUNS = 8;
 
     private static final int BY_NUMBER = 1;
@@ -264,7 +265,7 @@ public final class CommandCodec {
     }
 
     private static Wire.Proposal proposal(Proposal proposal, int format) {
-        EntryPathCodec paths = new EntryPathCodec(format);
+        ConditionCodec conditions = new ConditionCodec(format);
         CarriedContents carried = CarriedContents.of(proposal.contents());
         Wire.Proposal.Builder message = Wire.Proposal.newBuilder()
                 .setNode(proposal.operation().node().value())
@@ -274,7 +275,7 @@ public final class CommandCodec {
                 .setPerson(ByteString.copyFromUtf8(proposal.person()))
                 .setOpensSession(proposal.opensSession());
         proposal.contents().forEach(content -> message.addContents(Messages.share(content)));
-        proposal.changes().forEach(change -> message.addChanges(change(change, carried, paths)));
+        proposal.changes().forEach(change -> message.addChanges(change(change, carried, conditions)));
         return message.build();
     }
 
@@ -282,10 +283,10 @@ public final class CommandCodec {
         requireAtMost(changesMax(format), proposal.getChangesCount());
         OperationId operation =
                 new OperationId(new NodeId(proposal.getNode()), proposal.getIncarnation(), proposal.getSequence());
-        EntryPathCodec paths = new EntryPathCodec(format);
+        ConditionCodec conditions = new ConditionCodec(format);
         CarriedContents carried = CarriedContents.of(sent.take(operation, proposal.getContentsList()));
         List<Change> changes = proposal.getChangesList().stream()
-                .map(change -> change(change, carried, paths, format))
+                .map(change -> change(change, carried, conditions, format))
                 .toList();
         List<Bytes> contents = List.copyOf(carried.contents().values());
         return new Decoded(
@@ -299,7 +300,8 @@ public final class CommandCodec {
                 carried.contents());
     }
 
-    private static Wire.Change change(Change change, CarriedContents carried, EntryPathCodec paths) {
+    private static Wire.Change change(Change change, CarriedContents carried, ConditionCodec conditions) {
+        EntryPathCodec paths = conditions.paths();
         Wire.Change.Builder message = Wire.Change.newBuilder();
         switch (change) {
             case Change.Put put -> message.setPut(put(put, carried, paths));
@@ -340,16 +342,16 @@ public final class CommandCodec {
                 message.setSetAttributes(attributes);
             }
             case Change.Conditional(List<Change.Expected> expected, List<Change> changes) -> {
-                Wire.Conditional.Builder conditional = Wire.Conditional.newBuilder();
-                expected.forEach(one -> conditional.addExpected(expected(one, paths)));
-                changes.forEach(one -> conditional.addChanges(change(one, carried, paths)));
+                Wire.Conditional.Builder conditional = conditions.encode(expected);
+                changes.forEach(one -> conditional.addChanges(change(one, carried, conditions)));
                 message.setConditional(conditional);
             }
         }
         return message.build();
     }
 
-    private static Change change(Wire.Change change, CarriedContents carried, EntryPathCodec paths, int format) {
+    private static Change change(Wire.Change change, CarriedContents carried, ConditionCodec conditions, int format) {
+        EntryPathCodec paths = conditions.paths();
         return switch (change.getKindCase()) {
             case PUT -> put(change.getPut(), carried, paths, format);
             case MOVE -> move(change.getMove(), paths, format);
@@ -367,34 +369,12 @@ public final class CommandCodec {
             case RELEASE -> release(change.getRelease(), paths);
             case CONDITIONAL ->
                 new Change.Conditional(
-                        change.getConditional().getExpectedList().stream()
-                                .map(each -> expected(each, paths, format))
-                                .toList(),
+                        conditions.decode(change.getConditional()),
                         change.getConditional().getChangesList().stream()
-                                .map(each -> change(each, carried, paths, format))
+                                .map(each -> change(each, carried, conditions, format))
                                 .toList());
             case KIND_NOT_SET -> throw new IllegalArgumentException("a change has an unknown type");
         };
-    }
-
-    private static Wire.Expected expected(Change.Expected expected, EntryPathCodec paths) {
-        Wire.Expected.Builder message = Wire.Expected.newBuilder()
-                .setPlace(paths.write(expected.entryPath()))
-                .setRevision(write(expected.revision()));
-        expected.entry().ifPresent(entry -> message.setEntry(entry.value()));
-        expected.changed()
-                .ifPresent(changed -> message.setChanged(write(changed).toByteString()));
-        return message.build();
-    }
-
-    private static Change.Expected expected(Wire.Expected expected, EntryPathCodec paths, int format) {
-        return new Change.Expected(
-                paths.read(expected.getPlace()),
-                expected.hasEntry() ? Optional.of(new EntryId(expected.getEntry())) : Optional.empty(),
-                read(expected.getRevision()),
-                format >= LAST_CHANGE && expected.hasChanged()
-                        ? Optional.of(revision(expected.getChanged()))
-                        : Optional.empty());
     }
 
     private static Wire.Put put(Change.Put put, CarriedContents carried, EntryPathCodec paths) {
@@ -447,7 +427,7 @@ public final class CommandCodec {
         };
     }
 
-    private static Revision revision(ByteString field) {
+    static Revision revision(ByteString field) {
         return read(Messages.decode(Wire.Revision.parser(), Messages.copy(field)));
     }
 

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class CommandCodecTest {
@@ -70,6 +71,22 @@ final class CommandCodecTest {
                 .hasSize(4);
         assertThat(CommandCodec.encode(command, 8).toUtf8().split("directory", -1))
                 .hasSize(2);
+        assertThat(CommandCodec.decode(CommandCodec.encode(command, 8))).contains(command);
+    }
+
+    @Test
+    void equalPreconditionsAreListedOnceFromFormat8On() {
+        Change deletion = new Change.Delete(new EntryId(2), Revision.NONE, new EntryPath(List.of(), Name.of("file")));
+        List<Change> run = Stream.of("first", "first", "first", "second")
+                .map(name -> new EntryPath(List.of(), Name.of(name)))
+                .map(path -> new Change.Expected(path, Optional.of(new EntryId(1)), Revision.NONE))
+                .<Change>map(expected -> new Change.Conditional(List.of(expected), List.of(deletion)))
+                .toList();
+        Command command = new Command.Propose(new Proposal(OPERATION, run, List.of()));
+
+        assertThat(CommandCodec.encode(command, 7).toUtf8().split("first", -1)).hasSize(4);
+        assertThat(CommandCodec.encode(command, 8).toUtf8().split("first", -1)).hasSize(2);
+        assertThat(CommandCodec.decode(CommandCodec.encode(command, 7))).contains(command);
         assertThat(CommandCodec.decode(CommandCodec.encode(command, 8))).contains(command);
     }
 
