@@ -3,6 +3,7 @@ package dev.lockstep.replication.reconcile;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
+import dev.lockstep.base.model.Proposal;
 import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.IndexRecord;
@@ -21,9 +22,17 @@ import org.jspecify.annotations.Nullable;
 /// An instance remembers what it has found out about directories. It is valid until the next scan or plan. The
 /// folder must not be changed between two calls with the same view of the catalog.
 public final class PlainChanges {
+    /// A deletion of up to this many entries fits into one proposal. A plan proposes such a tree as a whole.
+    public static final int SMALL_DELETION_MAX = 4 * Proposal.GROUP_MAX;
+
     private final Reconciler.Folder folder;
     private final Map<Inode, Boolean> restingDirectories = new HashMap<>();
+
+    /// The results of [#areDirectoriesAtRestOrDeleted], by directory.
+    private final Map<Inode, Boolean> deletedDirectories = new HashMap<>();
+
     private @Nullable Trees lastTrees;
+    private @Nullable ProposedChanges lastProposed;
 
     public PlainChanges(Reconciler.Folder folder) {
         this.folder = folder;
@@ -64,13 +73,13 @@ public final class PlainChanges {
         Trees trees = trees(catalog);
         IndexRecord record = folder.index().record(item.inode());
         if (record == null) {
-            return isNew(trees, item) ? Optional.of(new ProposedChanges(trees).creation(item)) : Optional.empty();
+            return isNew(trees, item) ? Optional.of(proposed(trees).creation(item)) : Optional.empty();
         }
         if (!isOnlyChangedHere(trees, record, item)) {
             return Optional.empty();
         }
         if (!item.content().equals(record.content())) {
-            return Optional.of(new ProposedChanges(trees).edit(record, item));
+            return Optional.of(proposed(trees).edit(record, item));
         }
         return item.attributes().equals(record.attributes())
                 ? Optional.empty()
@@ -78,16 +87,37 @@ public final class PlainChanges {
     }
 
     /// Returns the proposal for a missing file, or empty if its deletion is not plain. Only a complete scan tells a
-    /// deletion from a rename. A directory, and the files that went with it, are left to a plan.
+    /// deletion from a rename. A directory is left to a plan, but the files that went with it can be plain.
     public Optional<Step.ProposedChange> deletionOf(Catalog.View catalog, IndexRecord record) {
         Trees trees = trees(catalog);
         boolean isPlain = folder.disk().isComplete()
                 && record.content() instanceof Content.File
-                && folder.disk().at(record.diskName()) == null
-                && !folder.undecided().contains(record.diskName())
+                && isDeletedInPlace(trees, record)
                 && folder.index().of(record.id()).size() == 1
-                && recordedEntry(trees, record) != null;
-        return isPlain ? Optional.of(new ProposedChanges(trees).deletion(record)) : Optional.empty();
+                && folder.kinds().neighbourOf(catalog, record) == KindMerge.Neighbour.UNRELATED
+                && areDirectoriesAtRestOrDeleted(trees, record);
+        return isPlain ? Optional.of(proposed(trees).deletion(record)) : Optional.empty();
+    }
+
+    /// Returns whether the entry is gone, nothing has taken its name, and no other change of it is pending.
+    private boolean isDeletedInPlace(Trees trees, IndexRecord record) {
+        Entry entry = record.isOrdinary()
+                        && folder.disk().item(record.inode()) == null
+                        && folder.disk().at(record.diskName()) == null
+                        && !folder.undecided().contains(record.inode())
+                        && !folder.undecided().contains(record.diskName())
+                ? trees.entry(record.id())
+                : null;
+        return entry != null && UpToDate.isRecorded(record, entry, folder.index()::main);
+    }
+
+    private boolean areDirectoriesAtRestOrDeleted(Trees trees, IndexRecord file) {
+        return deletedDirectories.computeIfAbsent(file.diskName().directory(), _ -> {
+            List<IndexRecord> gone = trees.goneAbove(file).toList();
+            return trees.isReachable(file.diskName())
+                    && gone.stream().allMatch(directory -> isDeletedInPlace(trees, directory))
+                    && areDirectoriesAtRest(trees, (gone.isEmpty() ? file : gone.getFirst()).diskName());
+        });
     }
 
     /// Returns the steps that turn each of the files into an edit if it is new and was saved over a replicated
@@ -106,8 +136,16 @@ public final class PlainChanges {
         if (lastTrees == null || !lastTrees.catalog().equals(catalog)) {
             lastTrees = new Trees(
                     catalog, new HashMap<>(), folder.index(), folder.disk(), folder.undecided(), folder.generated());
+            lastProposed = null;
         }
         return lastTrees;
+    }
+
+    private ProposedChanges proposed(Trees trees) {
+        if (lastProposed == null) {
+            lastProposed = new ProposedChanges(trees);
+        }
+        return lastProposed;
     }
 
     private boolean isNew(Trees trees, Item item) {

@@ -27,7 +27,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,14 +36,9 @@ import org.jspecify.annotations.Nullable;
 /// These steps never change the folder. A change that is left out of one reconciliation plan remains visible on
 /// disk, and a later plan finds it again.
 final class ProposalSteps {
-    /// A deletion of up to this many entries fits into one proposal.
-    private static final int SMALL_DELETION_MAX = 4 * Proposal.GROUP_MAX;
 
     private final Trees trees;
     private final ProposedChanges proposed;
-
-    /// Caches the conditions of a [#deletion], which are the same for all entries of a directory.
-    private final Map<Inode, List<Change.Expected>> conditions = new HashMap<>();
 
     private final List<IndexRecord> deleted = new ArrayList<>();
     /// The moved entries, each with the index record that it will have once the move is committed.
@@ -149,7 +143,7 @@ final class ProposalSteps {
         boolean freesNames = !deleted.isEmpty() || !moved.isEmpty();
         if (freesNames && (isPartial || !trees.undecided().isEmpty())) {
             steps.addAll(independent);
-            boolean isLarge = isPartial || deleted.size() > SMALL_DELETION_MAX;
+            boolean isLarge = isPartial || deleted.size() > PlainChanges.SMALL_DELETION_MAX;
             if (isLarge && moved.isEmpty()) {
                 created.removeIf(item -> trees.index().at(item.diskName()) != null);
                 create(steps);
@@ -157,17 +151,17 @@ final class ProposalSteps {
             }
             // The files of a small tree wait for their directory, so that one commit deletes the tree.
             deleted.stream()
-                    .filter(one -> isLarge || goneAbove(one).findAny().isEmpty())
+                    .filter(one -> isLarge || trees.goneAbove(one).findAny().isEmpty())
                     .filter(one -> isIndependent(one, isPartial))
-                    .forEach(one -> steps.add(propose(deletion(one))));
+                    .forEach(one -> steps.add(propose(proposed.deletion(one))));
             return steps;
         }
         deleted.sort(Comparator.comparingInt((IndexRecord one) -> depth(one.diskName()))
                 .reversed());
         exchangeNames();
         List<Step.ProposedChange> overwritten = new ArrayList<>();
-        deleted.removeIf(one -> isOverwritten(one) && overwritten.add(deletion(one)));
-        deleted.removeIf(one -> !left.contains(one.inode()) && steps.add(propose(deletion(one))));
+        deleted.removeIf(one -> isOverwritten(one) && overwritten.add(proposed.deletion(one)));
+        deleted.removeIf(one -> !left.contains(one.inode()) && steps.add(propose(proposed.deletion(one))));
         steps.addAll(independent);
         if (move(steps, overwritten)) {
             create(steps);
@@ -289,7 +283,7 @@ final class ProposalSteps {
     /// Returns whether nothing exists on disk under the file's indexed name, or under the name of any deleted
     /// directory above the file.
     private boolean areNamesFree(IndexRecord record) {
-        return Stream.concat(Stream.of(record), goneAbove(record))
+        return Stream.concat(Stream.of(record), trees.goneAbove(record))
                 .allMatch(one -> trees.disk().at(one.diskName()) == null);
     }
 
@@ -302,35 +296,9 @@ final class ProposalSteps {
                 && (!trees.undecided().isEmpty() || trees.index().holdsAny(gone.inode()));
         return !mayHoldAny
                 && trees.disk().at(gone.diskName()) == null
-                && (isPartial || goneAbove(gone).allMatch(one -> trees.disk().at(one.diskName()) == null))
+                && (isPartial
+                        || trees.goneAbove(gone).allMatch(one -> trees.disk().at(one.diskName()) == null))
                 && !trees.isBelowUndecided(gone.diskName());
-    }
-
-    /// Returns the change that deletes the entry of this index record.
-    ///
-    /// If ancestor directories were deleted too, the deletion is conditional: it applies only if the catalog
-    /// still has those directories at the same paths. If another node moves one of the directories at the same
-    /// time, that directory therefore keeps all its files.
-    private Step.ProposedChange deletion(IndexRecord record) {
-        Step.ProposedChange plain = proposed.deletion(record);
-        // A condition can list only a limited number of directories, so the outermost ones are used.
-        List<Change.Expected> directories = conditions.computeIfAbsent(
-                record.diskName().directory(),
-                _ -> goneAbove(record)
-                        .map(one -> new Change.Expected(
-                                trees.entryPath(one.diskName()), Optional.of(one.id()), one.revision()))
-                        .limit(Change.Conditional.CHANGES_MAX)
-                        .collect(Collectors.toUnmodifiableList()));
-        return directories.isEmpty()
-                ? plain
-                : new Step.ProposedChange(new Change.Conditional(directories, List.of(plain.change())), plain.agreed());
-    }
-
-    /// Returns the index records of the file's ancestor directories that are missing on disk, outermost first.
-    private Stream<IndexRecord> goneAbove(IndexRecord gone) {
-        return trees.above(gone.diskName()).reversed().stream()
-                .map(trees.index()::record)
-                .filter(one -> one != null && trees.disk().item(one.inode()) == null);
     }
 
     /// Turns the replacement of a directory into an exchange of two names.
@@ -345,7 +313,7 @@ final class ProposalSteps {
             Item next = gone.content().isDirectory() ? trees.disk().at(gone.diskName()) : null;
             IndexRecord before = next == null ? null : trees.index().record(next.inode());
             if (before != null && moved.containsKey(before.id()) && mayGiveNameAway(before)) {
-                goneAbove(before).forEach(one -> exchanged.add(one.inode()));
+                trees.goneAbove(before).forEach(one -> exchanged.add(one.inode()));
                 moved.put(gone.id(), gone.at(before.diskName()));
                 exchanged.add(gone.inode());
             }
@@ -375,7 +343,7 @@ final class ProposalSteps {
         List<Step.ProposedChange> changes = new ArrayList<>(overwritten);
         changes.addAll(relocation(order));
         if (isAll && !moved.isEmpty()) {
-            deleted.forEach(one -> changes.add(deletion(one)));
+            deleted.forEach(one -> changes.add(proposed.deletion(one)));
             deleted.clear();
             changes.addAll(relocation(order()));
         }
@@ -400,7 +368,7 @@ final class ProposalSteps {
             steps.add(new Step.Propose(changes));
         }
         if (isAll) {
-            deleted.forEach(one -> steps.add(propose(deletion(one))));
+            deleted.forEach(one -> steps.add(propose(proposed.deletion(one))));
         }
         return isAll;
     }

@@ -6,16 +6,23 @@ import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.EntryPath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.disk.index.IndexRecord;
+import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.index.Writer;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Builds the proposed change for one file that a user has created, edited or deleted. Plans and runs both use this
 /// class.
 final class ProposedChanges {
     private final Trees trees;
+
+    /// Caches the conditions of a [#deletion], which are the same for all entries of a directory.
+    private final Map<Inode, List<Change.Expected>> conditions = new HashMap<>();
 
     ProposedChanges(Trees trees) {
         this.trees = trees;
@@ -56,10 +63,23 @@ final class ProposedChanges {
         return new Step.ProposedChange(change, List.of(agreed));
     }
 
-    /// Returns the deletion of an entry whose directory still exists.
+    /// Returns the change that deletes the entry of this index record.
+    ///
+    /// If ancestor directories were deleted too, the deletion is conditional: it applies only if the catalog
+    /// still has those directories at the same paths. If another node moves one of the directories at the same
+    /// time, that directory therefore keeps all its files.
     Step.ProposedChange deletion(IndexRecord record) {
+        Change plain = new Change.Delete(record.id(), record.revision(), trees.entryPath(record.diskName()));
+        // A condition can list only a limited number of directories, so the outermost ones are used.
+        List<Change.Expected> directories = conditions.computeIfAbsent(
+                record.diskName().directory(),
+                _ -> trees.goneAbove(record)
+                        .map(one -> new Change.Expected(
+                                trees.entryPath(one.diskName()), Optional.of(one.id()), one.revision()))
+                        .limit(Change.Conditional.CHANGES_MAX)
+                        .collect(Collectors.toUnmodifiableList()));
         return new Step.ProposedChange(
-                new Change.Delete(record.id(), record.revision(), trees.entryPath(record.diskName())), List.of(record));
+                directories.isEmpty() ? plain : new Change.Conditional(directories, List.of(plain)), List.of(record));
     }
 
     /// @param compared the marks that result from a comparison with the base

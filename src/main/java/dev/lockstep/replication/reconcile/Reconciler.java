@@ -138,13 +138,15 @@ public final class Reconciler {
     /// @param isMoreLacking whether the folder also lacks entries that `lacking` does not list; if so, every
     ///     symlink to a path in the folder waits
     /// @param isPartial whether more files are missing from the disk than `dirty` contains
+    /// @param skipsDeletedTrees whether the files below missing directories are left to runs
     public record Scope(
             DirtySet dirty,
             Set<Inode> held,
             Set<Inode> due,
             Set<EntryId> lacking,
             boolean isMoreLacking,
-            boolean isPartial) {}
+            boolean isPartial,
+            boolean skipsDeletedTrees) {}
 
     /// The inputs of a reconciliation that describe this node's folder.
     ///
@@ -181,6 +183,7 @@ public final class Reconciler {
         DirtySet dirty = scope.dirty();
         Trees trees = new Trees(catalog, known, folder.index(), folder.disk(), folder.undecided(), folder.generated());
         Reconciler reconciler = new Reconciler(trees, new Arrivals(trees, scope, folder), folder);
+        reconciler.below = scope.skipsDeletedTrees() ? BELOW_MAX : 0;
         reconciler.due.addAll(scope.due());
         scope.due().forEach(reconciler::add);
         dirty.entries().forEach(reconciler::add);

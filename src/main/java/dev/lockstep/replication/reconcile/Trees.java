@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Combines the three trees of a merge (catalog, folder index and disk), and answers the queries of one
@@ -173,6 +174,13 @@ final class Trees {
         }
         paths.put(diskName.directory(), above);
         return above;
+    }
+
+    /// Returns the index records of the file's ancestor directories that are missing on disk, outermost first.
+    Stream<IndexRecord> goneAbove(IndexRecord gone) {
+        return above(gone.diskName()).reversed().stream()
+                .map(index::record)
+                .filter(one -> one != null && disk.item(one.inode()) == null);
     }
 
     boolean isReachable(DiskName diskName) {

@@ -51,6 +51,9 @@ final class Planning implements TurnTaker {
     /// Whether the last plan has only matched new files with the files that they have replaced.
     private boolean hasMatchedFiles;
 
+    /// Whether the last plan has left the rest of a large deletion to runs.
+    private boolean hasSkippedDeletions;
+
     /// The parts that a plan takes its changes from, and passes its steps to.
     record Parts(Scans scans, CommitIntake intake, OpenProposals proposals, ProposalGate gate, Steps steps) {}
 
@@ -74,8 +77,9 @@ final class Planning implements TurnTaker {
 
     @Override
     public void step(long nowNanos) {
-        backlog.requestPlanIf(backlog.hasMissed() && !proposals.isFull());
-        isLeftToRuns = backlog.isPlanDue() && proposeRuns();
+        backlog.requestPlanIf(mayResumeMissing());
+        backlog.requestPlanIf(hasSkippedDeletions && deletingNanos(nowNanos) == 0);
+        isLeftToRuns = (backlog.isPlanDue() || deletingNanos(nowNanos) > 0) && proposeRuns();
         if (isLeftToRuns) {
             intake.admitMore();
             return;
@@ -110,7 +114,10 @@ final class Planning implements TurnTaker {
         if (isHeldUp) {
             return NEVER;
         }
-        return backlog.isPlanDue() ? Math.max(0, nextNanos - clock.getAsLong()) : NEVER;
+        if (backlog.isPlanDue()) {
+            return Math.max(0, nextNanos - clock.getAsLong());
+        }
+        return hasSkippedDeletions ? deletingNanos(nowNanos) : NEVER;
     }
 
     /// Marks the files that a power loss has damaged, so that reconciliation replaces them. Marking has to wait
@@ -156,14 +163,27 @@ final class Planning implements TurnTaker {
             // Leave most of the time to the directory walk that the changes are waiting for.
             nextNanos = clock.getAsLong() + Math.min(3 * gate.wastedNanos(), WALK_NANOS_MAX);
         }
-        backlog.requestPlanIf(backlog.hasMissed() && !proposals.isFull());
+        backlog.requestPlanIf(mayResumeMissing());
         return true;
     }
 
     private Reconciler.Plan plan(Catalog.View view) {
-        backlog.prepare(!proposals.isFull(), steps.isBehind() || steps.isAwaitingDownloads());
+        hasSkippedDeletions = deletingNanos(clock.getAsLong()) > 0;
+        backlog.prepare(!proposals.isFull() && !hasSkippedDeletions, steps.isBehind() || steps.isAwaitingDownloads());
         ProposalGate.Preselection selected = gate.select();
-        return Reconciler.plan(view, backlog.takeCommitted(), folder(), backlog.next(selected.held(), selected.due()));
+        return Reconciler.plan(
+                view,
+                backlog.takeCommitted(),
+                folder(),
+                backlog.next(selected.held(), selected.due(), hasSkippedDeletions));
+    }
+
+    private boolean mayResumeMissing() {
+        return backlog.hasMissed() && !proposals.isFull() && !hasSkippedDeletions;
+    }
+
+    private long deletingNanos(long nowNanos) {
+        return runs.map(one -> one.deletingNanos(nowNanos)).orElse(0L);
     }
 
     Reconciler.Folder folder() {

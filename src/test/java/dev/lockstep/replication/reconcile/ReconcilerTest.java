@@ -215,7 +215,7 @@ final class ReconcilerTest {
                 new Unobstructed(),
                 KindMerge.PLAIN,
                 Bytes.utf8("/srv/shared"));
-        Reconciler.Scope scope = new Reconciler.Scope(part, Set.of(), Set.of(), dirty.entries(), false, false);
+        Reconciler.Scope scope = new Reconciler.Scope(part, Set.of(), Set.of(), dirty.entries(), false, false, false);
         Reconciler.Plan plan = catalog.read(view -> Reconciler.plan(view, new HashMap<>(), folder, scope));
         for (Step step : plan.steps()) {
             switch (step) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.benchmark.MethodCalls;
+import dev.lockstep.disk.state.DurableFiles;
 import dev.lockstep.replication.watch.Hint;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -15,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
@@ -103,6 +105,92 @@ final class ProposingRunsTest {
 
         assertThat(plannedChanges()).isPositive();
         assertThat(solo.files()).containsEntry("edited", "their version");
+    }
+
+    @Test
+    void filesOfALargeDeletedTreeNeedNoPlan() throws IOException {
+        createTree(3000);
+        deleteTree();
+
+        assertThat(plannedChanges()).as("the directories").isLessThan(300);
+        assertThat(solo.catalog.find(RelativePath.of("site"))).isEmpty();
+    }
+
+    @Test
+    void filesOfATreeThatWasScannedDuringItsDeletionNeedNoPlan() throws IOException {
+        createTree(6000);
+        for (String path : PeerFiles.paths("site", 5000, 20)) {
+            Files.delete(solo.folder.resolve(path));
+            hint(path, Hint.Cause.DELETED);
+        }
+        solo.turn();
+        deleteTree();
+
+        assertThat(plannedChanges()).isLessThan(1500);
+        assertThat(solo.catalog.find(RelativePath.of("site"))).isEmpty();
+    }
+
+    @Test
+    void smallDeletedTreeIsOneProposal() throws IOException {
+        createTree(40);
+        int proposals = solo.proposals();
+
+        deleteTree();
+        solo.pass(Duration.ofSeconds(3));
+
+        assertThat(solo.proposals()).isEqualTo(proposals + 1);
+        assertThat(solo.catalog.find(RelativePath.of("site"))).isEmpty();
+    }
+
+    @Test
+    void editAndMoveByAnotherNodeSurviveTheDeletionOfALargeTree() throws IOException {
+        createTree(1000);
+        CompletableFuture<Void> majority = solo.holdProposals();
+        deleteTree();
+        solo.pass(Duration.ofMillis(500));
+
+        solo.peerEdits("site/001/00020", "their version");
+        solo.peerMoves("site/002", "kept");
+        majority.complete(null);
+        solo.pass(Duration.ofSeconds(10));
+
+        assertThat(solo.files()).containsEntry("site/001/00020", "their version");
+        assertThat(childrenOf("site")).isEqualTo(1);
+        assertThat(childrenOf("site/001")).isEqualTo(1);
+        assertThat(childrenOf("kept")).isEqualTo(20);
+    }
+
+    private int childrenOf(String directory) {
+        EntryId id = solo.entry(directory).id();
+        return solo.catalog.read(view -> view.children(id, 100).size());
+    }
+
+    @Test
+    void savesDoNotStopTheDeletionOfALargeTree() throws IOException {
+        createTree(3000);
+        deleteTree();
+
+        for (int i = 0; i < 200; i++) {
+            save("edited", "version " + i);
+            solo.pass(Duration.ofMillis(50));
+        }
+
+        assertThat(solo.catalog.find(RelativePath.of("site"))).isEmpty();
+        assertThat(solo.entry("edited").content()).isEqualTo(SoloFolder.file("version 199"));
+    }
+
+    private void createTree(int files) throws IOException {
+        for (String path : PeerFiles.paths("site", files, 20)) {
+            Files.createDirectories(solo.folder.resolve(path).getParent());
+            Files.writeString(solo.folder.resolve(path), path);
+        }
+        solo.replica().hint(new Hint.DirtySubtree(RelativePath.of("site")));
+        solo.pass(Duration.ofSeconds(3));
+    }
+
+    private void deleteTree() throws IOException {
+        DurableFiles.removeTree(solo.folder.resolve("site"));
+        hint("site", Hint.Cause.DELETED);
     }
 
     @Test

@@ -373,12 +373,12 @@ public final class Backlog {
     ///
     /// @param held the files whose rename or deletion has to wait, see [Reconciler.Scope]
     /// @param due the missing files whose deletion cannot wait for the end of the scan
-    public Reconciler.Scope next(Set<Inode> held, Set<Inode> due) {
+    public Reconciler.Scope next(Set<Inode> held, Set<Inode> due, boolean skipsDeletedTrees) {
         DirtySet dirty = new DirtySet(
                 incoming.inState(state -> !(state instanceof RemoteChange.Suspended)), outgoing.toCompare());
         boolean isPartial = outgoing.hasMissing() && observation.isComplete();
         return new Reconciler.Scope(
-                dirty, held, due, incoming.window(), incoming.deferred().isAnyAwaited(), isPartial);
+                dirty, held, due, incoming.window(), incoming.deferred().isAnyAwaited(), isPartial, skipsDeletedTrees);
     }
 
     /// Postpones the reconciliation of missing files. This happens while a scan is in progress, or if there are

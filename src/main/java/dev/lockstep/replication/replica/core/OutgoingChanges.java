@@ -197,6 +197,11 @@ public final class OutgoingChanges implements ProposedFiles {
                         .size();
     }
 
+    /// Returns the number of missing files whose comparison is postponed.
+    public long postponedMissing() {
+        return missing.size();
+    }
+
     boolean hasMissing() {
         return !missing.isEmpty();
     }

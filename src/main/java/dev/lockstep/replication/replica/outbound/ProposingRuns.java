@@ -31,6 +31,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -43,9 +44,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Changes of attributes and the new directories of bulk work come first, because they wait for nothing. Saved files
 /// follow in the order of their events, up to the first one that is not plain or not ready. Deleted files follow
-/// once no other change is waiting. That order is stricter than the ordering rules, so they are not asked.
-/// Everything else is left to the next plan.
+/// once no other change is waiting, also those of a large deleted tree. That order is stricter than the ordering rules,
+/// so they are not asked. Everything else is left to the next plan.
 public final class ProposingRuns {
+    private static final long DELETING_NANOS = 2_000_000_000;
+
     private final FolderTrees trees;
     private final Observation observation;
     private final OutgoingChanges outgoing;
@@ -56,6 +59,8 @@ public final class ProposingRuns {
     private final Supplier<Reconciler.Folder> folder;
     private final Consumer<Step.Rebase> rebase;
     private final BooleanSupplier isFull;
+    private final DeletedTreeWalk walk;
+    private OptionalLong deletingUntilNanos = OptionalLong.empty();
 
     /// The flush of the inotify queue that follows the scans up to [Observation#changes] `drainedChanges`.
     private long drain;
@@ -85,12 +90,13 @@ public final class ProposingRuns {
         this.folder = folder;
         this.rebase = rebase;
         this.isFull = proposals::isFull;
+        this.walk = new DeletedTreeWalk(trees.index(), observation.bounds().filesMax());
     }
 
     /// Proposes the changes that are plain and ready.
     ///
-    /// @return whether bulk work is waiting for a copy, a directory or events, and no other file could pass it. A
-    ///     plan would then only hold the files back
+    /// @return whether bulk work is waiting for a copy, a directory, events or outcomes, and no other file could
+    ///     pass it. A plan would then only hold the files back
     public boolean advance(long nowNanos) {
         if (outgoing.toCompare().isEmpty() && !isFull.getAsBoolean()) {
             trees.backlog().resumeMissing();
@@ -114,14 +120,15 @@ public final class ProposingRuns {
         if (others == null) {
             return false;
         }
+        walk.setMissing(others.deleted().stream()
+                .filter(record -> record.content().isDirectory())
+                .map(IndexRecord::inode)
+                .collect(Collectors.toSet()));
         if (others.deleted().isEmpty() && !trees.backlog().hasMissed()) {
             return proposeTouched(others.touched(), plain, nowNanos) && proposeFiles(saved, plain, nowNanos);
         }
         // A deletion that is not plain waits until no proposal is pending, which might never happen beside runs.
-        if (saved.isEmpty() && others.touched().isEmpty()) {
-            proposeDeletions(others.deleted(), plain, nowNanos);
-        }
-        return false;
+        return saved.isEmpty() && others.touched().isEmpty() && proposeDeletions(others.deleted(), plain, nowNanos);
     }
 
     /// Returns the changed entries besides the saved files, or null if one of them needs a plan. Files that are open
@@ -181,32 +188,91 @@ public final class ProposingRuns {
 
     /// Returns whether all the changes were proposed.
     private boolean proposeTouched(List<Item> touched, PlainChanges plain, long nowNanos) {
-        List<Step.ProposedChange> changes = gate.unobstructed(trees.catalog()
+        List<Step.ProposedChange> changes = trees.catalog()
                 .walk(view -> touched.stream()
                         .filter(item -> isUnordered(pathOf(item.diskName())))
                         .flatMap(item -> plain.proposalFor(view, item).stream())
-                        .toList()));
-        changes.forEach(change -> proposeUnpositioned(change, nowNanos));
-        return changes.size() == touched.size();
+                        .toList());
+        return proposeAll(changes, nowNanos) == touched.size();
     }
 
-    /// Proposes the deletions if all of them are plain, and no earlier change can be waiting or undetected.
-    private void proposeDeletions(List<IndexRecord> deleted, PlainChanges plain, long nowNanos) {
-        if (deleted.isEmpty() || !order.names().directories().isEmpty()) {
-            return;
+    /// Proposes the deleted files if all of them are plain, and no earlier change can be waiting or undetected. Returns
+    /// whether further files of a large deletion follow.
+    private boolean proposeDeletions(List<IndexRecord> deleted, PlainChanges plain, long nowNanos) {
+        if (deleted.isEmpty()
+                || !order.names().directories().isEmpty()
+                || !outgoing.held().allMatch(held -> held.change().kind() == ChangeKind.DELETION)) {
+            return false;
         }
-        List<Step.ProposedChange> changes = trees.catalog()
-                .walk(view -> deleted.stream()
-                        .map(record ->
-                                plain.deletionOf(view, record).filter(_ -> isUnordered(pathOf(record.diskName()))))
-                        .takeWhile(Optional::isPresent)
-                        .map(Optional::orElseThrow)
-                        .toList());
+        int smallMax =
+                Math.min(PlainChanges.SMALL_DELETION_MAX, observation.bounds().sliceMax());
+        if (deleted.size() + outgoing.postponedMissing() > smallMax || walk.hasMoreThan(smallMax)) {
+            boolean mustWait = isFull.getAsBoolean() || !areEventsDrained();
+            return mustWait ? hasMoreDeletions() : proposeDeletedSlice(2 * smallMax, plain, nowNanos);
+        }
+        List<Step.ProposedChange> changes = deletions(deleted, plain);
+        // A deletion is conditional if its directory is gone too. A plan puts such a small tree into one commit.
         if (changes.size() == deleted.size()
-                && outgoing.held().allMatch(held -> held.change().kind() == ChangeKind.DELETION)
+                && changes.stream().allMatch(one -> one.change() instanceof Change.Delete)
                 && areEventsDrained()) {
-            gate.unobstructed(changes).forEach(change -> proposeUnpositioned(change, nowNanos));
+            int _ = proposeAll(changes, nowNanos);
         }
+        return false;
+    }
+
+    /// Proposes the next files of a large deletion. The directories follow in a plan.
+    private boolean proposeDeletedSlice(int filesMax, PlainChanges plain, long nowNanos) {
+        trees.backlog().resumeMissing();
+        Unpositioned others = unpositioned(List.of());
+        if (others == null || !others.touched().isEmpty()) {
+            return false;
+        }
+        List<IndexRecord> files = others.deleted().stream()
+                .filter(one -> !one.content().isDirectory())
+                .toList();
+        List<Step.ProposedChange> changes = deletions(files, plain);
+        if (changes.size() < files.size()) {
+            return false;
+        }
+        int proposed = proposeAll(changes, nowNanos);
+        // The walk would find the postponed files again, so it waits for them.
+        if (!trees.backlog().hasMissed()) {
+            proposed += proposeAll(deletions(walk.next(filesMax), plain), nowNanos);
+        }
+        if (proposed > 0) {
+            deletingUntilNanos = OptionalLong.of(nowNanos + DELETING_NANOS);
+        }
+        return proposed > 0 && hasMoreDeletions();
+    }
+
+    private boolean hasMoreDeletions() {
+        return trees.backlog().hasMissed() || walk.hasNext();
+    }
+
+    /// Returns for how long plans leave the rest of a large deletion to runs. That ends soon after the runs stop.
+    public long deletingNanos(long nowNanos) {
+        long leftNanos = deletingUntilNanos.isPresent() ? deletingUntilNanos.getAsLong() - nowNanos : 0;
+        return leftNanos > 0 && hasMoreDeletions() ? leftNanos : 0;
+    }
+
+    /// Proposes the changes that nothing holds back, and returns their number.
+    private int proposeAll(List<Step.ProposedChange> plain, long nowNanos) {
+        List<Step.ProposedChange> changes = gate.unobstructed(plain);
+        changes.forEach(change -> proposeUnpositioned(change, nowNanos));
+        return changes.size();
+    }
+
+    /// Returns the deletions that are plain.
+    private List<Step.ProposedChange> deletions(List<IndexRecord> files, PlainChanges plain) {
+        return trees.catalog().walk(view -> {
+            List<Step.ProposedChange> changes = new ArrayList<>();
+            for (IndexRecord file : files) {
+                plain.deletionOf(view, file)
+                        .filter(one -> isUnordered(pathOf(one)))
+                        .ifPresent(changes::add);
+            }
+            return changes;
+        });
     }
 
     /// Returns whether the events of all scanned changes have arrived, and with them those of all earlier changes.
@@ -224,7 +290,13 @@ public final class ProposingRuns {
                 ? ChangeKind.DELETION
                 : change.change() instanceof Change.Put ? ChangeKind.NEW_DIRECTORY : ChangeKind.OTHER;
         Span span = new Span(Optional.empty(), Completion.EARLIEST, Completion.EARLIEST, nowNanos, nowNanos, false);
-        gate.propose(change, facts(file.inode(), kind, pathOf(file.diskName()), span, Pace.USUAL), Optional.empty());
+        gate.propose(change, facts(file.inode(), kind, pathOf(change), span, Pace.USUAL), Optional.empty());
+    }
+
+    private RelativePath pathOf(Step.ProposedChange change) {
+        return change.change().first() instanceof Change.Delete deletion
+                ? deletion.entryPath().path()
+                : pathOf(change.agreed().getFirst().diskName());
     }
 
     private RelativePath pathOf(DiskName observed) {
