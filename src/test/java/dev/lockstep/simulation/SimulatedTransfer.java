@@ -105,8 +105,9 @@ final class SimulatedTransfer implements PeerContents, PeerLink {
     }
 
     @Override
-    public CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents) {
-        return transfer.fetchTogether(contents);
+    public CompletableFuture<Map<Digest, Bytes>> fetchTogether(
+            List<Content.File> contents, Map<Digest, EntryId> entries) {
+        return transfer.fetchTogether(contents, entries);
     }
 
     @Override

@@ -463,12 +463,6 @@ public final class ContentStore {
         return open == null ? null : open.verified(digest);
     }
 
-    /// Returns an object that opens many file contents one after another. It is faster than [#open] if the files
-    /// are requested in the order of their entry ids.
-    public NeighbouringFiles neighbours() {
-        return inFolder.neighbours(this);
-    }
-
     private @Nullable OpenContent openFirst(Digest digest, boolean verifies) throws IOException {
         Bytes small = inline.get(digest);
         if (small != null) {
@@ -495,11 +489,12 @@ public final class ContentStore {
     /// Returns whether [#open] would find the file content. The history is checked early, because most callers
     /// ask about old versions.
     public boolean has(Digest digest) throws IOException {
-        if (inline.get(digest) != null
-                || files.verifyOld(digest)
-                || staged.has(digest)
-                || inFolder.has(digest)
-                || prefixes.has(digest)) {
+        return inline.get(digest) != null || files.verifyOld(digest) || hasOutsideHistory(digest);
+    }
+
+    /// Like [#has], for a caller that has not found a history file with this digest.
+    public boolean hasOutsideHistory(Digest digest) throws IOException {
+        if (inline.get(digest) != null || staged.has(digest) || inFolder.has(digest) || prefixes.has(digest)) {
             return true;
         }
         try (OpenContent proposed = inFolder.openProposed(digest);

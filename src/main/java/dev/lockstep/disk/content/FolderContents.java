@@ -20,6 +20,8 @@ import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.disk.sqlite.DatabaseFiles;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,6 +68,17 @@ public final class FolderContents {
     public @Nullable OpenContent open(EntryId entry, Content.File content) throws IOException {
         IndexRecord record = index.main(entry);
         return record == null || !record.content().equals(content) ? null : openHeld(record);
+    }
+
+    /// Returns the index records of the files of many entries, by their digests. See [#openHeld].
+    public Map<Digest, IndexRecord> recorded(Collection<EntryId> entries) {
+        Map<Digest, IndexRecord> records = new HashMap<>();
+        for (IndexRecord record : index.mains(entries).values()) {
+            if (record.content() instanceof Content.File file) {
+                records.put(file.digest(), record);
+            }
+        }
+        return records;
     }
 
     /// Returns whether [#open(EntryId, Content.File)] would succeed, without opening the file.
@@ -118,10 +131,6 @@ public final class FolderContents {
     ///     rename, this path differs from `path`
     public void propose(Digest digest, RelativePath path, Stamp stamp, FileKind kind, Optional<RelativePath> grownAt) {
         proposed.put(digest, new ProposedFile(path, stamp, grownAt, kind));
-    }
-
-    NeighbouringFiles neighbours(ContentStore store) {
-        return new NeighbouringFiles(store, index);
     }
 
     FolderRoot.DirectoryCacheScope stay() {
@@ -263,8 +272,8 @@ public final class FolderContents {
         return stamp != null && stamp.isUnchangedSince(held.stamp());
     }
 
-    @Nullable
-    OpenContent openHeld(IndexRecord held) throws IOException {
+    /// Opens the file of an index record. Returns null if the file has been modified since.
+    public @Nullable OpenContent openHeld(IndexRecord held) throws IOException {
         RelativePath path = locate(held);
         return path == null ? null : openAt(folder, path, held.stamp());
     }

@@ -88,6 +88,11 @@ public final class InlineContents {
         return BYTES_MAX - waitingBytes;
     }
 
+    /// Returns the heap bytes of the contents that are not in the folder yet.
+    public synchronized long waitingBytes() {
+        return waitingBytes;
+    }
+
     /// Evicts file contents until the cache is within its memory limit. Contents that were already written to the
     /// folder are evicted first, and then the oldest remaining contents.
     ///

@@ -79,7 +79,7 @@ public final class ContentPreparation {
             }
         }
         while (!lacking.isEmpty()) {
-            Futures.tryAwait(search.transfer().fetchTogether(PeerContents.takeGroup(lacking)), GROUP_PATIENCE)
+            Futures.tryAwait(search.transfer().fetchTogether(PeerContents.takeGroup(lacking), Map.of()), GROUP_PATIENCE)
                     .ifPresentOrElse(found::putAll, lacking::clear);
         }
         return found;

@@ -258,7 +258,7 @@ public final class Redundancy {
                 return false;
             }
             HistoryRecord after = last;
-            List<HistoryRecord> batch = parts.catalog().read(view -> view.superseded(after, BATCH_RECORDS));
+            List<HistoryRecord> batch = parts.catalog().read(view -> view.supersededVersions(after, BATCH_RECORDS));
             if (isAheadOfFolder(batch, appliedIndex, nowNanos)) {
                 return false;
             }
@@ -320,13 +320,14 @@ public final class Redundancy {
             // A reverted local change is stored only on the node where it was made, and is never copied.
             if (!(line.state().map(HistoryRecord.State::content).orElse(null) instanceof Content.File file)
                     || line.what() == HistoryRecord.What.UNDONE
-                    || !(isKeeper || damaged.contains(file.digest()))) {
+                    || !(isKeeper || damaged.contains(file.digest()))
+                    || parts.store().files().verifyOld(file.digest())) {
                 return;
             }
             boolean isUnreplaced =
                     parts.store().inFolder().isRecorded(line.entry(), file) && !isCurrent(line.entry(), file);
             if (!(isUnreplaced && parts.store().inFolder().holds(line.entry(), file))
-                    && !parts.store().has(file.digest())) {
+                    && !parts.store().hasOutsideHistory(file.digest())) {
                 addLacking(file, line, nowNanos);
             } else if (isUnreplaced && unreplaced.size() < UNREPLACED_MAX) {
                 unreplaced.put(line.entry(), line);

@@ -13,10 +13,10 @@ import dev.lockstep.base.wire.Wire;
 import dev.lockstep.cluster.link.NetworkLinks;
 import dev.lockstep.disk.content.ContentCheck;
 import dev.lockstep.disk.content.ContentStore;
-import dev.lockstep.disk.content.NeighbouringFiles;
 import dev.lockstep.disk.content.chunks.Chunk;
 import dev.lockstep.disk.content.read.OpenContent;
 import dev.lockstep.disk.content.space.WriteRefused;
+import dev.lockstep.disk.index.IndexRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -177,10 +177,17 @@ final class ContentCalls {
         Wire.Together.Builder answer = Wire.Together.newBuilder();
         // Keep the current directory open, because most files of one request are in the same directory.
         try (var _ = store.stay()) {
-            NeighbouringFiles files = store.neighbours();
+            Map<Digest, IndexRecord> records = store.inFolder()
+                    .recorded(asked.getEntriesList().stream()
+                            .limit(PeerContents.TOGETHER_MAX)
+                            .map(EntryId::new)
+                            .toList());
             long bytes = 0;
-            for (ByteString digest : asked.getDigestsList()) {
-                try (OpenContent content = files.open(new Digest(Messages.copy(digest)))) {
+            for (ByteString field : asked.getDigestsList()) {
+                Digest digest = new Digest(Messages.copy(field));
+                IndexRecord record = records.get(digest);
+                OpenContent placed = record == null ? null : store.inFolder().openHeld(record);
+                try (OpenContent content = placed == null ? store.open(digest, ContentCheck.STORED_FILES) : placed) {
                     bytes += content == null ? 0 : content.sizeBytes();
                     if (content != null && bytes <= PeerContents.TOGETHER_BYTES_MAX) {
                         answer.addContents(Messages.share(content.first(content.sizeBytes())));

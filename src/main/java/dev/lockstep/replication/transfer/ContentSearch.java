@@ -241,7 +241,7 @@ public final class ContentSearch {
     /// @param group see [PeerContents#takeGroup]
     /// @return the contents that the history now holds durably
     public Set<Digest> copyAllToHistory(List<Content.File> group, List<NodeId> holders) {
-        Map<Digest, Bytes> found = transfer.downloads().pullTogether(group, holders);
+        Map<Digest, Bytes> found = transfer.downloads().pullTogether(group, Map.of(), holders);
         found.keySet().retainAll(group.stream().map(Content.File::digest).collect(Collectors.toSet()));
         try {
             store.keepHistoryDurably(found.values());

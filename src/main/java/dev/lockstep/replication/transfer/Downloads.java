@@ -4,6 +4,7 @@ import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.wire.Messages;
@@ -83,11 +84,12 @@ final class Downloads {
         return done;
     }
 
-    CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents, List<NodeId> holders) {
-        return CompletableFuture.supplyAsync(() -> pullTogether(contents, holders), workers);
+    CompletableFuture<Map<Digest, Bytes>> fetchTogether(
+            List<Content.File> contents, Map<Digest, EntryId> entries, List<NodeId> holders) {
+        return CompletableFuture.supplyAsync(() -> pullTogether(contents, entries, holders), workers);
     }
 
-    Map<Digest, Bytes> pullTogether(List<Content.File> contents, List<NodeId> holders) {
+    Map<Digest, Bytes> pullTogether(List<Content.File> contents, Map<Digest, EntryId> entries, List<NodeId> holders) {
         Map<Digest, Bytes> found = new HashMap<>();
         for (NodeId source : sources.ranked(holders)) {
             List<Content.File> lacking = contents.stream()
@@ -95,7 +97,7 @@ final class Downloads {
                     .toList();
             try {
                 if (!lacking.isEmpty()) {
-                    pulls.pullTogether(source, lacking, found);
+                    pulls.pullTogether(source, lacking, entries, found);
                 }
             } catch (IOException unreachable) {
                 reach.lines().to(source).markSlow();

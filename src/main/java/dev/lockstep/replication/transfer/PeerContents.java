@@ -54,8 +54,9 @@ public interface PeerContents {
     /// Fetches the contents of several small files with one request per peer.
     ///
     /// @param contents at most [#TOGETHER_MAX] contents, with a total size of at most [#TOGETHER_BYTES_MAX]
+    /// @param entries the entry whose current version has each content, where that is known
     /// @return a future that completes with the verified contents that the peers were able to send
-    CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents);
+    CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents, Map<Digest, EntryId> entries);
 
     /// Returns the throughput of the network link over which [#makeDurable] reaches a majority of the voters.
     default LinkSpeed sendingSpeed() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.wire.Messages;
 import dev.lockstep.base.wire.Wire;
@@ -259,10 +260,12 @@ final class Pulls {
 
     /// Fetches the contents of several small files from one peer. Over a low-latency link, this takes a single
     /// request. Over a high-latency link, it takes several requests that each fit into the congestion window.
-    void pullTogether(NodeId source, List<Content.File> contents, Map<Digest, Bytes> found) throws IOException {
+    void pullTogether(
+            NodeId source, List<Content.File> contents, Map<Digest, EntryId> entries, Map<Digest, Bytes> found)
+            throws IOException {
         NetworkLink line = lines.to(source);
         if (!line.isFar()) {
-            take(together(source, contents), found);
+            take(together(source, contents, entries), found);
             return;
         }
         Deque<FetchQueue.Ticket> open = new ArrayDeque<>();
@@ -273,7 +276,7 @@ final class Pulls {
                     bytes += Math.toIntExact(contents.get(to++).sizeBytes());
                 }
                 List<Content.File> some = contents.subList(from, to);
-                open.addLast(queue(source).add(queue(source).rank(0), bytes, () -> together(source, some)));
+                open.addLast(queue(source).add(queue(source).rank(0), bytes, () -> together(source, some, entries)));
             }
             while (!open.isEmpty()) {
                 take(open.getFirst().answer(), found);
@@ -284,9 +287,10 @@ final class Pulls {
         }
     }
 
-    private CompletableFuture<Bytes> together(NodeId source, List<Content.File> contents) {
+    private CompletableFuture<Bytes> together(
+            NodeId source, List<Content.File> contents, Map<Digest, EntryId> entries) {
         List<Digest> digests = contents.stream().map(Content.File::digest).toList();
-        return link.call(source, Transfer.TOGETHER, Transfer.some(digests), ASK_TIMEOUT);
+        return link.call(source, Transfer.TOGETHER, Transfer.some(digests, entries), ASK_TIMEOUT);
     }
 
     private void take(CompletableFuture<Bytes> answer, Map<Digest, Bytes> found) throws IOException {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -228,12 +229,22 @@ public final class Transfer implements PeerContents, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents) {
-        return downloads.fetchTogether(contents, voters.get());
+    public CompletableFuture<Map<Digest, Bytes>> fetchTogether(
+            List<Content.File> contents, Map<Digest, EntryId> entries) {
+        return downloads.fetchTogether(contents, entries, voters.get());
     }
 
     static Bytes some(List<Digest> contents) {
+        return some(contents, Map.of());
+    }
+
+    static Bytes some(List<Digest> contents, Map<Digest, EntryId> entries) {
         return Messages.encode(Wire.Has.newBuilder()
+                .addAllEntries(contents.stream()
+                        .filter(entries::containsKey)
+                        .map(digest ->
+                                Objects.requireNonNull(entries.get(digest)).value())
+                        .toList())
                 .addAllDigests(contents.stream()
                         .map(digest -> Messages.share(digest.bytes()))
                         .toList())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.transfer.PeerContents;
@@ -82,8 +83,9 @@ final class ChangingFilesTest {
         }
 
         @Override
-        public CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents) {
-            return transfer.fetchTogether(contents);
+        public CompletableFuture<Map<Digest, Bytes>> fetchTogether(
+                List<Content.File> contents, Map<Digest, EntryId> entries) {
+            return transfer.fetchTogether(contents, entries);
         }
     }
 

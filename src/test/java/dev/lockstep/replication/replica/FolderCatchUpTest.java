@@ -7,6 +7,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.disk.linux.Errno;
@@ -50,7 +51,8 @@ final class FolderCatchUpTest {
         }
 
         @Override
-        public CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents) {
+        public CompletableFuture<Map<Digest, Bytes>> fetchTogether(
+                List<Content.File> contents, Map<Digest, EntryId> entries) {
             return new CompletableFuture<>();
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.transfer.PeerContents;
@@ -41,7 +42,8 @@ final class FrequentSavesTest {
         }
 
         @Override
-        public CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents) {
+        public CompletableFuture<Map<Digest, Bytes>> fetchTogether(
+                List<Content.File> contents, Map<Digest, EntryId> entries) {
             return new CompletableFuture<>();
         }
     }

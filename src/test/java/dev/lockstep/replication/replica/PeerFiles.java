@@ -5,6 +5,7 @@ import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.base.model.Revision;
 import dev.lockstep.replication.transfer.PeerContents;
@@ -27,6 +28,9 @@ final class PeerFiles implements PeerContents {
 
     /// The number of spaces that follow the path in each file.
     int padding;
+
+    /// The entries that requests have named for their contents.
+    final Map<Digest, EntryId> named = new HashMap<>();
 
     private final SoloFolder solo;
     private final Map<Digest, Bytes> contents = new HashMap<>();
@@ -90,7 +94,7 @@ final class PeerFiles implements PeerContents {
     public CompletableFuture<Void> fetch(Content.File content, Optional<RelativePath> path) {
         Bytes large = content.inlineBytes() > 0
                 ? null
-                : fetchTogether(List.of(content)).join().get(content.digest());
+                : fetchTogether(List.of(content), Map.of()).join().get(content.digest());
         if (large == null) {
             return CompletableFuture.failedFuture(new IOException("withheld"));
         }
@@ -99,7 +103,8 @@ final class PeerFiles implements PeerContents {
     }
 
     @Override
-    public CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> wanted) {
+    public CompletableFuture<Map<Digest, Bytes>> fetchTogether(
+            List<Content.File> wanted, Map<Digest, EntryId> entries) {
         Map<Digest, Bytes> found = new HashMap<>();
         for (Content.File file : wanted) {
             Bytes bytes = contents.get(file.digest());
@@ -107,6 +112,7 @@ final class PeerFiles implements PeerContents {
                 found.put(file.digest(), bytes);
             }
         }
+        named.putAll(entries);
         requests++;
         sent += found.size();
         return CompletableFuture.completedFuture(found);

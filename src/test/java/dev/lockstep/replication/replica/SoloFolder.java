@@ -325,8 +325,9 @@ public final class SoloFolder {
         }
 
         @Override
-        public CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents) {
-            return ended(transfer.fetchTogether(contents));
+        public CompletableFuture<Map<Digest, Bytes>> fetchTogether(
+                List<Content.File> contents, Map<Digest, EntryId> entries) {
+            return ended(transfer.fetchTogether(contents, entries));
         }
 
         private static <T extends @Nullable Object> CompletableFuture<T> ended(CompletableFuture<T> answer) {

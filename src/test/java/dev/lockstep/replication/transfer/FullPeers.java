@@ -3,6 +3,7 @@ package dev.lockstep.replication.transfer;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,8 @@ public final class FullPeers implements PeerContents {
     }
 
     @Override
-    public CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents) {
+    public CompletableFuture<Map<Digest, Bytes>> fetchTogether(
+            List<Content.File> contents, Map<Digest, EntryId> entries) {
         throw new AssertionError("this test must not fetch any content");
     }
 }

@@ -6,6 +6,7 @@ import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.HeapBudget;
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.base.model.RelativePath;
@@ -40,8 +41,8 @@ import org.slf4j.LoggerFactory;
 public final class Fetches {
     private static final int ALONE_MAX = 64;
     private static final int WAITING_MAX = 8192;
-    /// The maximum total size of the small files that are being downloaded, or have arrived since the last
-    /// reconciliation plan.
+    /// The maximum total size of the small files that are being downloaded, or have arrived and wait to be
+    /// written.
     private static final int SMALL_BYTES_MAX = HeapBudget.DOWNLOADS.bytes();
     private static final String NOBODY =
             "no server has the content of this file; save it again, restore an older version, or delete it";
@@ -168,9 +169,11 @@ public final class Fetches {
     /// Starts the queued downloads. Call this after each reconciliation plan.
     ///
     /// @param handled the log index up to which the control loop has received every commit
-    void start(long handled) {
+    /// @param isBehind whether the plan has left files that it could have written. If their contents piled up in
+    ///     memory, they would be spilled to disk
+    void start(long handled, boolean isBehind) {
         handledIndex = handled;
-        arrivedBytes = 0;
+        arrivedBytes = isBehind ? Math.min(arrivedBytes, contents.inline().waitingBytes()) : 0;
         request();
     }
 
@@ -182,7 +185,7 @@ public final class Fetches {
                 group.removeIf(one -> one.sizeBytes() > SmallContents.EACH_BYTES_MAX && alone.add(one));
             }
             requestedBytes += group.stream().mapToLong(Content.File::sizeBytes).sum();
-            var _ = peers.fetchTogether(group)
+            var _ = peers.fetchTogether(group, entriesOf(group))
                     .whenComplete((found, _) ->
                             background.loop().execute(() -> take(group, found == null ? Map.of() : found)));
         }
@@ -203,6 +206,18 @@ public final class Fetches {
                         request();
                     }));
         }
+    }
+
+    private Map<Digest, EntryId> entriesOf(List<Content.File> group) {
+        Map<Digest, EntryId> entries = new HashMap<>();
+        for (Content.File content : group) {
+            for (RetryKey key : Objects.requireNonNull(waiting.get(content)).keys()) {
+                if (key instanceof RetryKey.OfEntry(EntryId id)) {
+                    entries.put(content.digest(), id);
+                }
+            }
+        }
+        return entries;
     }
 
     /// Returns the problem of a failed download if a user has to fix the cause. Otherwise returns empty.

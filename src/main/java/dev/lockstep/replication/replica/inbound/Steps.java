@@ -447,7 +447,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
     /// longer required.
     public void endPlan() {
         outcomes.endPlan();
-        fetches.start(backlog.handledIndex());
+        fetches.start(backlog.handledIndex(), isBehind);
         // While the download queue is full, steps are skipped although they are still needed. Keep their retry
         // state.
         backlog.requestPlanIf(!fetches.isFull() && retries.dropUntried());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.replication.replica.SoloFolder;
 import dev.lockstep.replication.transfer.PeerContents;
@@ -47,7 +48,8 @@ final class ContentCopiesTest {
         }
 
         @Override
-        public CompletableFuture<Map<Digest, Bytes>> fetchTogether(List<Content.File> contents) {
+        public CompletableFuture<Map<Digest, Bytes>> fetchTogether(
+                List<Content.File> contents, Map<Digest, EntryId> entries) {
             throw new AssertionError("this test does not expect a fetch");
         }
     }
