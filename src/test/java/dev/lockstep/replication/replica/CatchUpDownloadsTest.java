@@ -21,7 +21,7 @@ final class CatchUpDownloadsTest {
     @BeforeEach
     void start(@TempDir Path home) throws Exception {
         solo = new SoloFolder(home);
-        solo.thresholds = new FolderReplica.Thresholds(true, Duration.ofHours(1), 600, 1 << 20);
+        solo.thresholds = new FolderReplica.Thresholds(true, Duration.ofHours(1), 900, 1 << 20);
         solo.aroundTurn = turn -> {
             waitingBytesMax.accumulateAndGet(solo.contents().inline().waitingBytes(), Math::max);
             turn.run();
@@ -37,7 +37,7 @@ final class CatchUpDownloadsTest {
 
     @Test
     void downloadsDoNotRunAheadOfTheFolder() {
-        List<String> paths = PeerFiles.paths("site", 590, 590);
+        List<String> paths = PeerFiles.paths("site", 2500, 2500);
         peer.padding = 20_000;
 
         peer.installSnapshot(paths);

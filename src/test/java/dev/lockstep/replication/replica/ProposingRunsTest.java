@@ -126,7 +126,7 @@ final class ProposingRunsTest {
         solo.turn();
         deleteTree();
 
-        assertThat(plannedChanges()).isLessThan(1500);
+        assertThat(plannedChanges()).as("the directories").isLessThan(600);
         assertThat(solo.catalog.find(RelativePath.of("site"))).isEmpty();
     }
 
