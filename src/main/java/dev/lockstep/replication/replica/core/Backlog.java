@@ -373,6 +373,7 @@ public final class Backlog {
     ///
     /// @param held the files whose rename or deletion has to wait, see [Reconciler.Scope]
     /// @param due the missing files whose deletion cannot wait for the end of the scan
+    /// @param skipsDeletedTrees whether the files below missing directories are left to runs
     public Reconciler.Scope next(Set<Inode> held, Set<Inode> due, boolean skipsDeletedTrees) {
         DirtySet dirty = new DirtySet(
                 incoming.inState(state -> !(state instanceof RemoteChange.Suspended)), outgoing.toCompare());

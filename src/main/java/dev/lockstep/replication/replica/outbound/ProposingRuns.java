@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// once no other change is waiting, also those of a large deleted tree. That order is stricter than the ordering rules,
 /// so they are not asked. Everything else is left to the next plan.
 public final class ProposingRuns {
+    /// If runs have proposed no file of a large deletion for this long, plans propose the rest.
     private static final long DELETING_NANOS = 2_000_000_000;
 
     private final FolderTrees trees;
