@@ -6,7 +6,9 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,13 +18,17 @@ import java.util.function.ToLongFunction;
 /// collector resizes the heap only in a full collection, and starts one only when the old generation has reached
 /// its maximum size. With another collector, this class only shrinks the heap of an idle process. Thread-safe.
 public final class HeapSizing {
-    private static final Duration EVERY = Duration.ofSeconds(1);
+    private static final Duration EVERY = Duration.ofMillis(200);
+    private static final int CHECKS_PER_SECOND = 5;
     private static final HeapSizing OF_NODES = new HeapSizing(64L << 20, true);
 
-    /// The start of the process does not count as a burst.
-    private static final int START_CHECKS = 5;
+    /// During this many checks, the work of starting the process must not count as a burst. A burst then has to be
+    /// `START_FACTOR` times as heavy, as the catch-up of a new member is.
+    private static final int START_CHECKS = 5 * CHECKS_PER_SECOND;
 
-    /// A burst begins when several collections together take this long between two checks. On a busy machine, a
+    private static final int START_FACTOR = 3;
+
+    /// A burst begins when several collections together take this long within a second. On a busy machine, a
     /// single collection can take as long.
     private static final long BURST_COLLECTING_MILLIS = 30;
 
@@ -31,10 +37,10 @@ public final class HeapSizing {
     private static final long BURST_OLD_BYTES = 384L << 20;
 
     /// A burst is over after this many checks without a collection, even if the process is not idle.
-    private static final int CALM_CHECKS = 30;
+    private static final int CALM_CHECKS = 30 * CHECKS_PER_SECOND;
 
     /// The process counts as idle if it has used less than 5 % of a core during this many checks.
-    private static final int IDLE_CHECKS = 5;
+    private static final int IDLE_CHECKS = 5 * CHECKS_PER_SECOND;
 
     private static final Duration IDLE_CPU_MAX = EVERY.multipliedBy(IDLE_CHECKS).dividedBy(20);
     private static final int IDLE_FREE_PERCENT = 15;
@@ -54,8 +60,8 @@ public final class HeapSizing {
     private long checkedNanos = System.nanoTime();
     private long checks;
     private long lastCheckWithCollection;
-    private long collectedMillis = collectingMillis();
-    private long collections;
+    /// The totals of the collectors at the checks of the last second, oldest first.
+    private final Deque<Totals> recent = new ArrayDeque<>(List.of(Totals.now()));
     private Duration usedCpu = Duration.ZERO;
     private long restingBytes;
     private long lastCheckWithShrinking;
@@ -115,25 +121,33 @@ public final class HeapSizing {
 
     private void check() {
         checks++;
-        long recentMillis = collectingMillis() - collectedMillis;
-        if (recentMillis > 0) {
+        Totals now = Totals.now();
+        if (now.collections() > recent.getLast().collections()) {
             lastCheckWithCollection = checks;
         }
         boolean isIdle = checks % IDLE_CHECKS == 0 && takeCpuTime().compareTo(IDLE_CPU_MAX) < 0;
         boolean isBurstOver = isInBurst && checks - lastCheckWithCollection >= CALM_CHECKS;
         if (isIdle || isBurstOver) {
             shrink();
-        } else if (growsInBursts
-                && !isInBurst
-                && checks > START_CHECKS
-                && recentMillis >= BURST_COLLECTING_MILLIS
-                && total(GarbageCollectorMXBean::getCollectionCount) - collections > 1) {
+        } else if (growsInBursts && !isInBurst && isBurst(recent.getFirst(), now)) {
             oldGeneration.ifPresent(this::grow);
         } else {
             oldGeneration.ifPresent(this::limitGarbage);
         }
-        collectedMillis = collectingMillis();
-        collections = total(GarbageCollectorMXBean::getCollectionCount);
+        Totals after = Totals.now();
+        if (after.collections() > now.collections()) {
+            // An explicit collection says nothing about the load.
+            recent.clear();
+        } else if (recent.size() == CHECKS_PER_SECOND) {
+            recent.removeFirst();
+        }
+        recent.addLast(after);
+    }
+
+    private boolean isBurst(Totals before, Totals now) {
+        return now.collections() - before.collections() > 1
+                && now.millis() - before.millis()
+                        >= BURST_COLLECTING_MILLIS * (checks > START_CHECKS ? 1 : START_FACTOR);
     }
 
     private void shrink() {
@@ -176,14 +190,17 @@ public final class HeapSizing {
         return usedCpu.minus(before);
     }
 
-    private static long collectingMillis() {
-        return total(GarbageCollectorMXBean::getCollectionTime);
-    }
+    private record Totals(long collections, long millis) {
+        private static final List<GarbageCollectorMXBean> COLLECTORS = ManagementFactory.getGarbageCollectorMXBeans();
 
-    private static long total(ToLongFunction<GarbageCollectorMXBean> counter) {
-        return ManagementFactory.getGarbageCollectorMXBeans().stream()
-                .mapToLong(counter)
-                .sum();
+        static Totals now() {
+            return new Totals(
+                    sum(GarbageCollectorMXBean::getCollectionCount), sum(GarbageCollectorMXBean::getCollectionTime));
+        }
+
+        private static long sum(ToLongFunction<GarbageCollectorMXBean> counter) {
+            return COLLECTORS.stream().mapToLong(counter).sum();
+        }
     }
 
     /// Runs a full collection that leaves the given share of the old generation free.
