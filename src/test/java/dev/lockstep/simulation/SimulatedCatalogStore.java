@@ -31,7 +31,7 @@ final class SimulatedCatalogStore implements OrderedStore {
     /// Writes the batch as a part of the previous write, so that a power loss discards both writes or neither.
     private void writeWithLast(Batch batch) {
         Batch before = new Batch();
-        for (var key : batch.writes().keySet()) {
+        for (Bytes key : batch.writes().stream().map(Write::key).toList()) {
             Optional.ofNullable(store.records().get(key))
                     .ifPresentOrElse(value -> before.put(key, value), () -> before.delete(key));
         }

@@ -696,7 +696,7 @@ public final class Catalog implements AutoCloseable {
                     result == Result.DUPLICATE ? Operations.answer(records, operation) : Operations.Answer.NONE;
             return Applied.withoutEntries(logIndex, Optional.of(operation), result, known, contents);
         }
-        Draft draft = new Draft(records, summary);
+        Draft draft = new Draft(new ReadAhead(records, proposal.changes()), summary);
         HistoryRecord.Signature signature = new HistoryRecord.Signature(operation.node(), proposal.clockMillis());
         List<Outcome> outcomes = new ArrayList<>();
         for (Change change : proposal.changes()) {
@@ -710,7 +710,7 @@ public final class Catalog implements AutoCloseable {
         Summary after = draft.write(logIndex, touched, batch, bounds);
         bounds.resized(summary, after, batch);
         Journal.Extent extent = journal.write(
-                new Journal.Lines(logIndex, signature, proposal.person(), draft.differences(touched, batch)),
+                new Journal.Lines(logIndex, signature, proposal.person(), draft.differences(touched)),
                 records,
                 batch,
                 after);

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -48,7 +49,10 @@ final class Draft {
     /// Caches [#directoryPath] until a directory is moved or removed.
     private final Map<EntryId, RelativePath> directoryPaths = new HashMap<>();
 
-    private final NavigableMap<EntryId, Optional<Entry>> entries = new TreeMap<>();
+    /// The entries that [#write] has encoded.
+    private final Map<EntryId, Bytes> written = new HashMap<>();
+
+    private final Map<EntryId, Optional<Entry>> entries = new HashMap<>();
     private final NavigableMap<CatalogName, Optional<EntryId>> links = new TreeMap<>();
     /// For each change of `entries` and `links`, the action that takes it back.
     private final List<Runnable> undoings = new ArrayList<>();
@@ -166,12 +170,17 @@ final class Draft {
     void detach(Entry entry) {
         CatalogName catalogName = CatalogName.of(entry);
         Entry resident =
-                !links.containsKey(catalogName) && entry.equals(storedEntry(entry.id())) ? entry : child(catalogName);
+                !links.containsKey(catalogName) && isStoredAs(entry.id(), catalogName) ? entry : child(catalogName);
         // A move of several entries may already have given this entry's old name to another entry. Do not free
         // the name then.
         if (resident != null && resident.id().equals(entry.id())) {
             change(links, catalogName, Optional.empty());
         }
+    }
+
+    private boolean isStoredAs(EntryId id, CatalogName name) {
+        Entry old = storedEntry(id);
+        return old != null && CatalogName.of(old).equals(name);
     }
 
     /// @param what `DELETED` or `RELEASED`, for the history
@@ -247,14 +256,16 @@ final class Draft {
 
     /// Computes [Applied#moved].
     Set<EntryId> moved() {
-        return entries.values().stream()
-                .flatMap(Optional::stream)
-                .filter(entry -> {
-                    Entry old = storedEntry(entry.id());
-                    return old != null && !CatalogName.of(old).equals(CatalogName.of(entry));
-                })
-                .map(Entry::id)
-                .collect(Collectors.toSet());
+        return !changesNames()
+                ? Set.of()
+                : entries.values().stream()
+                        .flatMap(Optional::stream)
+                        .filter(entry -> {
+                            Entry old = storedEntry(entry.id());
+                            return old != null && !CatalogName.of(old).equals(CatalogName.of(entry));
+                        })
+                        .map(Entry::id)
+                        .collect(Collectors.toSet());
     }
 
     /// Returns whether the commit has created, moved or removed an entry.
@@ -264,12 +275,17 @@ final class Draft {
 
     /// Returns the ids for [Applied#touched].
     NavigableSet<EntryId> touched() {
-        NavigableMap<EntryId, Optional<Entry>> touched = new TreeMap<>(entries);
-        touched.entrySet().removeIf(each -> {
-            Optional<Entry> now = each.getValue();
-            return now.isPresent() && now.get().equals(storedEntry(each.getKey()));
+        NavigableSet<EntryId> touched = new TreeSet<>();
+        entries.forEach((id, now) -> {
+            Entry old = storedEntry(id);
+            if (now.isEmpty()
+                    || old == null
+                    || !now.get().changed().equals(old.changed())
+                    || !now.get().equals(old)) {
+                touched.add(id);
+            }
         });
-        return touched.navigableKeySet();
+        return touched;
     }
 
     /// Adds all changes of the commit to the batch, including their history records.
@@ -286,7 +302,7 @@ final class Draft {
             Entry entry = entry(id);
             if (entry != null) {
                 tally.enters(entry);
-                batch.put(Keys.entry(id), RecordCodec.encode(entry));
+                batch.put(Keys.entry(id), written.computeIfAbsent(id, _ -> RecordCodec.encode(entry)));
             } else if (old != null) {
                 batch.delete(Keys.entry(id));
             }
@@ -306,10 +322,8 @@ final class Draft {
         return tally.summary(logIndex, nextId, history, before.journal());
     }
 
-    /// Returns the change of each touched entry, for the journal.
-    ///
-    /// @param batch the batch that [#write] has already filled
-    List<Journal.Difference> differences(Set<EntryId> touched, OrderedStore.Batch batch) {
+    /// Returns the change of each touched entry, for the journal. Call this after [#write].
+    List<Journal.Difference> differences(Set<EntryId> touched) {
         Map<EntryId, RelativePath> formerDirectories = new HashMap<>();
         Set<EntryId> released = steps.stream()
                 .filter(step -> step.what() == HistoryRecord.What.RELEASED)
@@ -333,9 +347,7 @@ final class Draft {
                     Objects.requireNonNull(path),
                     from,
                     old == null ? null : old.bytes(),
-                    batch.writes()
-                            .getOrDefault(Keys.entry(id), Optional.empty())
-                            .orElse(null)));
+                    written.get(id)));
         }
         // Versions that exist only in the history go at the end of the list, because Lockstep 1.0.0 does not
         // record them. All other journal records then have the same position in every Lockstep release.

@@ -15,10 +15,12 @@ import dev.lockstep.cluster.catalog.records.ShortenedPath;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 import dev.lockstep.cluster.catalog.store.Overlay;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +35,16 @@ final class History {
     private final HistoryLimits limits;
     private final HistoryBounds bounds;
     private final ImageThinning images;
+    private final FormerEntries former;
+
+    /// The first key of each path at which this commit has listed an entry.
+    private final Set<Bytes> listedPaths = new HashSet<>();
+
     private long count;
 
     History(OrderedStore.Records stored, HistoryBounds bounds, Summary before) {
         this.records = new Overlay(stored);
+        this.former = new FormerEntries(stored);
         this.before = before;
         this.limits = bounds.limits();
         this.bounds = bounds;
@@ -202,8 +210,13 @@ final class History {
     /// each path. Beyond that limit, the history of the oldest such entries is removed.
     private void list(byte kind, RelativePath path, HistoryStep step) {
         records.put(Keys.atPath(kind, path, step.now(), step.entry()), Bytes.EMPTY);
+        Bytes first = Keys.firstAtPath(kind, path);
+        Bytes end = Keys.afterAtPath(kind, path);
+        if (listedPaths.add(first) && limits.perPathMax() > 0 && !former.mayExist(first, end)) {
+            return;
+        }
         List<Bytes> listed = new ArrayList<>();
-        records.scan(Keys.firstAtPath(kind, path), Keys.afterAtPath(kind, path), (key, _) -> listed.add(key));
+        records.scan(first, end, (key, _) -> listed.add(key));
         for (int i = 0; i < listed.size() - limits.perPathMax(); i++) {
             forgetEntry(Keys.id(listed.get(i)));
         }

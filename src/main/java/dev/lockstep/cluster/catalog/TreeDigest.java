@@ -24,6 +24,7 @@ public final class TreeDigest {
     private static final int FILE_BYTES = SUM_BYTES + 1 + 8;
 
     private final byte[] sum = new byte[SUM_BYTES];
+    private final MessageDigest digester = Digest.digester();
 
     public TreeDigest() {}
 
@@ -57,8 +58,7 @@ public final class TreeDigest {
         return new Digest(Bytes.wrap(tagged));
     }
 
-    private static byte[] hash(Entry entry) {
-        MessageDigest digester = Digest.digester();
+    private byte[] hash(Entry entry) {
         digester.update(canonical(entry));
         return digester.digest();
     }

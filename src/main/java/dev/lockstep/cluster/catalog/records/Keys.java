@@ -261,6 +261,19 @@ public final class Keys {
         return ofPath(kind, ShortenedPath.of(path), (byte) 1);
     }
 
+    /// Returns the exclusive end of the [#atPath] keys at and below the directory of a path.
+    ///
+    /// @param firstAtPath the result of [#firstAtPath]
+    public static Bytes afterDirectoryOf(Bytes firstAtPath) {
+        int slash = firstAtPath.size() - 1;
+        while (slash > 0 && firstAtPath.at(slash) != '/') {
+            slash--;
+        }
+        byte[] after = Arrays.copyOf(firstAtPath.unsafeArray(), slash + 1);
+        after[slash]++;
+        return Bytes.wrap(after);
+    }
+
     /// Returns the start of the key range of the entries that were deleted below a directory.
     public static Bytes firstDeletedBelow(RelativePath directory) {
         return directory.isRoot() ? first(DELETED) : ofPath(DELETED, directory, (byte) '/');

@@ -9,8 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
@@ -79,25 +78,25 @@ final class Generation {
         return new Reading(reading);
     }
 
-    void write(Map<Bytes, Optional<Bytes>> writes) {
+    void write(List<OrderedStore.Write> writes) {
         write(writes, unsynced);
     }
 
     /// Writes records without the write-ahead log. The records are lost if the process exits before [#flush].
-    void load(Map<Bytes, Optional<Bytes>> writes) {
+    void load(List<OrderedStore.Write> writes) {
         try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
             write(writes, unlogged);
         }
     }
 
-    private void write(Map<Bytes, Optional<Bytes>> writes, WriteOptions how) {
+    private void write(List<OrderedStore.Write> writes, WriteOptions how) {
         enter();
         try (WriteBatch batch = new WriteBatch()) {
-            for (Map.Entry<Bytes, Optional<Bytes>> each : writes.entrySet()) {
-                byte[] key = each.getKey().unsafeArray();
-                Optional<Bytes> value = each.getValue();
-                if (value.isPresent()) {
-                    batch.put(key, value.get().unsafeArray());
+            for (OrderedStore.Write each : writes) {
+                byte[] key = each.key().unsafeArray();
+                Bytes value = each.value();
+                if (value != null) {
+                    batch.put(key, value.unsafeArray());
                 } else {
                     batch.delete(key);
                 }

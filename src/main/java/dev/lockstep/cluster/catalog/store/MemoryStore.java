@@ -24,9 +24,7 @@ public final class MemoryStore implements OrderedStore {
             map = new TreeMap<>(map);
             isShared = false;
         }
-        batch.writes()
-                .forEach(
-                        (key, value) -> value.ifPresentOrElse(present -> map.put(key, present), () -> map.remove(key)));
+        batch.writes().forEach(write -> map.compute(write.key(), (_, _) -> write.value()));
     }
 
     @Override

@@ -2,9 +2,8 @@ package dev.lockstep.cluster.catalog.store;
 
 import dev.lockstep.base.model.Bytes;
 import java.io.IOException;
-import java.util.NavigableMap;
-import java.util.Optional;
-import java.util.TreeMap;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,23 +62,26 @@ public interface OrderedStore extends AutoCloseable {
 
     /// A set of writes that take effect atomically. After a crash, the store has all of them or none.
     final class Batch {
-        private final NavigableMap<Bytes, Optional<Bytes>> writes = new TreeMap<>();
+        private final List<Write> writes = new ArrayList<>();
 
         public Batch put(Bytes key, Bytes value) {
-            writes.put(key, Optional.of(value));
+            writes.add(new Write(key, value));
             return this;
         }
 
         public Batch delete(Bytes key) {
-            writes.put(key, Optional.empty());
+            writes.add(new Write(key, null));
             return this;
         }
 
-        /// Returns the last write to each key. An empty value represents a deletion.
-        public NavigableMap<Bytes, Optional<Bytes>> writes() {
+        /// Returns the writes in their order. The last write to a key wins.
+        public List<Write> writes() {
             return writes;
         }
     }
+
+    /// @param value null for a deletion
+    record Write(Bytes key, @Nullable Bytes value) {}
 
     Records records();
 

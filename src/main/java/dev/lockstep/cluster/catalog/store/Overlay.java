@@ -28,7 +28,7 @@ public final class Overlay implements OrderedStore.Records {
     }
 
     public void writeTo(OrderedStore.Batch batch) {
-        batch.writes().putAll(writes);
+        writes.forEach((key, value) -> batch.writes().add(new OrderedStore.Write(key, value.orElse(null))));
     }
 
     /// Returns the value that was written to this overlay, or null if there is none. Stored records are ignored.

@@ -3,12 +3,11 @@ package dev.lockstep.cluster.catalog.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.cluster.catalog.store.OrderedStore;
 import dev.lockstep.disk.index.IndexStore;
 import dev.lockstep.disk.index.rocksdb.RocksIndexStore;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,7 @@ final class OpenTablesTest {
         Generation catalog = Generation.create(home.resolve("catalog"));
         try {
             for (int table = 0; table < TABLES; table++) {
-                catalog.load(Map.of(Bytes.wrap(key(table)), Optional.of(Bytes.utf8("value"))));
+                catalog.load(List.of(new OrderedStore.Write(Bytes.wrap(key(table)), Bytes.utf8("value"))));
                 catalog.flush();
             }
             assertThat(reopenedTables(table -> catalog.records().get(Bytes.wrap(key(table)))))
