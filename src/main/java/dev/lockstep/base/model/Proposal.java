@@ -18,7 +18,10 @@ public record Proposal(
         long clockMillis,
         String person,
         boolean opensSession) {
-    public static final int CHANGES_MAX = 256;
+    public static final int CHANGES_MAX = 1024;
+
+    /// The maximum before log format 8. From then on, only deletions and changes of attributes exceed it.
+    public static final int USUAL_CHANGES_MAX = 256;
     /// The maximum number of changes that are guaranteed to stay together in one proposal. Fewer changes fit if the
     /// paths are very long.
     public static final int GROUP_MAX = 64;

@@ -779,6 +779,11 @@ public final class Catalog implements AutoCloseable {
         return read(_ -> bounds.hasThinnedImages());
     }
 
+    /// Returns the maximum number of changes in a proposal. This method is thread-safe.
+    public int changesMax() {
+        return CommandCodec.changesMax(clusterFormat());
+    }
+
     /// Returns whether an access control list may have any length. This method is thread-safe.
     public boolean hasLongLists() {
         return clusterFormat() >= CommandCodec.LONG_LISTS;

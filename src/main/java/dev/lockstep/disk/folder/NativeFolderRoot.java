@@ -593,7 +593,13 @@ public final class NativeFolderRoot implements FolderRoot {
     private <T> T opened(String operation, RelativePath path, Descriptor.Use<T, FolderException> action)
             throws FolderException {
         return descriptor.use((scratch, _) -> {
-            int place = open(scratch, path, OpenFlags.PLACE, 0);
+            int place = path.isRoot() || !kept.containsKey(Thread.currentThread())
+                    ? open(scratch, path, OpenFlags.PLACE, 0)
+                    : (int) atParent(
+                            scratch,
+                            path,
+                            parent ->
+                                    NativeCalls.openat(scratch, parent, scratch.put(path.name()), OpenFlags.PLACE, 0));
             require(place, operation, path);
             try {
                 return action.on(scratch, place);

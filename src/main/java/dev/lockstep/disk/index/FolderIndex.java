@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The folder index, a local database with one record for each file. A record describes the file as it was when
@@ -49,6 +50,9 @@ public final class FolderIndex implements AutoCloseable {
     /// The key that is present once the owners that release 1.2 has left are repaired.
     private static final byte[] OWNERS_REPAIRED = {'r'};
 
+    /// The key of the [AttributeIntent]s of the run in progress.
+    private static final byte[] INTENTS = {'t'};
+
     private static final byte[] NOTHING = {};
     /// The kinds of proposed change. Each kind is stored as its index in this list.
     private static final List<ProposalRecord.Effect> KINDS = List.of(
@@ -62,6 +66,7 @@ public final class FolderIndex implements AutoCloseable {
 
     private static final int PROPOSAL_BYTES = 1 << 15;
     private static final int READ_BATCH = 1024;
+    private static final int PREFETCHED_MIN = 16;
     private static final int PENDING_MAX = 512;
     private static final int MOVED_AT_ONCE = 4096;
     /// The three caches divide their share of the heap in sixteenths.
@@ -132,6 +137,7 @@ public final class FolderIndex implements AutoCloseable {
             write(List.of(new Write(RECORD_COUNT, null)));
         }
         convertOldNotes();
+        recoverIntents();
     }
 
     private long countKeys(byte table) {
@@ -155,6 +161,20 @@ public final class FolderIndex implements AutoCloseable {
             write();
             return true;
         });
+    }
+
+    private void recoverIntents() {
+        byte[] row = store.get(INTENTS);
+        if (row == null) {
+            return;
+        }
+        for (AttributeIntent intent : AttributeIntent.decode(row)) {
+            IndexRecord record = record(intent.file());
+            if (record != null && intent.isOpenFor(record)) {
+                putKeepingNames(record.intending(record.diskName(), intent.attributes()));
+            }
+        }
+        write(List.of(new Write(INTENTS, null)));
     }
 
     /// Stores the number and total size of the recorded files, so that the next start does not have to count
@@ -325,6 +345,25 @@ public final class FolderIndex implements AutoCloseable {
             found.put(record.id(), record);
         }
         return found;
+    }
+
+    /// Reads the records of entries into the caches. That pays only if their ids are mostly adjacent, as they are
+    /// in a tree that was copied, so nothing happens otherwise.
+    public synchronized void prefetch(Collection<EntryId> ids) {
+        List<EntryId> unknown = ids.stream()
+                .filter(id -> ceilings.mayInclude(id) && !mains.isCached(id))
+                .sorted()
+                .toList();
+        long adjacent = IntStream.range(1, unknown.size())
+                .filter(i -> unknown.get(i).value() - unknown.get(i - 1).value() == 1)
+                .count();
+        if (adjacent < PREFETCHED_MIN || 4 * adjacent < 3L * unknown.size() || !areKeysUnique()) {
+            return;
+        }
+        for (IndexRecord record : mains(unknown).values()) {
+            records.prime(record.inode(), record);
+            var _ = rememberKeys(record);
+        }
     }
 
     /// Returns all index records for a catalog entry. These are the main record, and a spare record for each
@@ -596,6 +635,16 @@ public final class FolderIndex implements AutoCloseable {
             left.add(child);
         });
         return left;
+    }
+
+    /// Stores the intents of a run in place of earlier ones, together with all pending records.
+    public void intend(Collection<AttributeIntent> intents) {
+        write(List.of(new Write(INTENTS, AttributeIntent.encode(intents))));
+    }
+
+    /// Removes the intents with the next write, which also stores the records of the run.
+    public synchronized void forgetIntentsLater() {
+        pending.add(new Write(INTENTS, null));
     }
 
     /// Writes all pending records atomically.

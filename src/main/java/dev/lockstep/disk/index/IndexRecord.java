@@ -48,8 +48,9 @@ public record IndexRecord(
                 && intent.isEmpty()
                 && !revision.equals(Revision.NONE)
                 && !revision.equals(Revision.OUTDATED)
-                && writer.equals(Writer.NONE)
-                && kind.equals(FileKind.PLAIN)
+                && !writer.isMidway()
+                && !writer.isOvertaken()
+                && kind instanceof FileKind.Plain
                 && inode.name() == 0;
     }
 

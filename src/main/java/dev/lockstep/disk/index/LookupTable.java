@@ -24,6 +24,10 @@ final class LookupTable<K> {
         return cache.get(key);
     }
 
+    boolean isCached(K key) {
+        return cache.contains(key);
+    }
+
     /// @param file null to remove the key
     void set(K key, @Nullable Inode file) {
         size += (file == null ? 0 : 1) - (cache.get(key) == null ? 0 : 1);

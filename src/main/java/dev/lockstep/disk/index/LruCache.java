@@ -69,9 +69,13 @@ public final class LruCache<K, V> {
 
     /// Caches the current value of a key, unless the key is cached already.
     void prime(K key, V value) {
-        if (!values.containsKey(key) && !unwritten.containsKey(key)) {
+        if (!contains(key)) {
             var _ = add(key, value, 0);
         }
+    }
+
+    boolean contains(K key) {
+        return values.containsKey(key) || unwritten.containsKey(key);
     }
 
     private Cached<V> add(K key, @Nullable V value, long putIn) {

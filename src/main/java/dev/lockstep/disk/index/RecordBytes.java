@@ -239,13 +239,13 @@ final class RecordBytes {
         };
     }
 
-    private static void put(ByteBuffer out, Attributes attributes) {
+    static void put(ByteBuffer out, Attributes attributes) {
         out.putInt(attributes.mode()).putLong(attributes.mtimeNanos());
         put(out, Bytes.utf8(attributes.owner()));
         put(out, Bytes.utf8(attributes.group()));
     }
 
-    private static Attributes attributes(ByteBuffer in) {
+    static Attributes attributes(ByteBuffer in) {
         return new Attributes(
                 in.getInt(), in.getLong(), bytes(in).toUtf8(), bytes(in).toUtf8());
     }

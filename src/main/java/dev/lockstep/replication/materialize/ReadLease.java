@@ -28,7 +28,7 @@ final class ReadLease implements AutoCloseable {
     }
 
     /// @param isFound whether the caller has just found a regular file at this location
-    private ReadLease(Location at, Content content, boolean isFound) throws IOException {
+    ReadLease(Location at, Content content, boolean isFound) throws IOException {
         this.content = content;
         file = !(content instanceof Content.File)
                 ? null

@@ -10,6 +10,7 @@ import dev.lockstep.disk.folder.FolderException;
 import dev.lockstep.disk.folder.Location;
 import dev.lockstep.disk.folder.RenameMode;
 import dev.lockstep.disk.folder.Renames;
+import dev.lockstep.disk.folder.metadata.Kind;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.FolderIndex;
 import dev.lockstep.disk.index.IndexRecord;
@@ -68,7 +69,9 @@ final class Removals {
         Location out = staging.removed(item.content(), record, at);
         Stamp displaced;
         boolean isCertain;
-        try (ReadLease lease = new ReadLease(at, item.content())) {
+        Stamp found = at.root().stat(at.path());
+        try (ReadLease lease = new ReadLease(
+                at, item.content(), found != null && found.isSameInode(item.stamp()) && found.kind() == Kind.FILE)) {
             if (lease.isBusy()) {
                 return new StepResult.Busy(path);
             }

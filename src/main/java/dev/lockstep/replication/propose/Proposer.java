@@ -188,6 +188,11 @@ public final class Proposer {
         return inFlight.size() < FAR_IN_FLIGHT_MAX && unanswered < 3L * window / 2;
     }
 
+    /// Returns whether proposals cross a high-latency link.
+    public boolean isFar() {
+        return cluster.windowBytes().getAsInt() != 0;
+    }
+
     /// Returns the recommended maximum number of bytes of file contents in the next proposal.
     public int fittingBytes() {
         int window = cluster.windowBytes().getAsInt();

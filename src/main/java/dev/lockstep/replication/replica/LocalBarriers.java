@@ -227,8 +227,8 @@ final class LocalBarriers implements TurnTaker {
     /// Returns whether `lockstep sync` does not have to wait for the file. That is the case if the file has no
     /// uncommitted change, or if replication of the change is halted.
     private boolean needsNoWait(Inode file) {
-        return isHalted(file)
-                || !(observation.isDiffering(file) || backlog.outgoing().contains(file));
+        return (guard.haltReason() != null && isHalted(file))
+                || !(backlog.outgoing().contains(file) || observation.isDiffering(file));
     }
 
     private boolean isHalted(Inode file) {

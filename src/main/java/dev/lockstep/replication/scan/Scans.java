@@ -66,6 +66,7 @@ public final class Scans {
 
     private static final int HINTS_AT_ONCE = 2048;
     private static final int VISITS_AT_ONCE = 2048;
+
     /// During a bulk copy, files that are saved in other directories may skip the scan queue. At most this many
     /// do so in each interval of `AHEAD_EVERY_NANOS`.
     private static final int AHEAD_AT_ONCE = 32;
@@ -300,12 +301,15 @@ public final class Scans {
             }
             case CLOSED -> order.closed(path, ++lastSequence, Cause.WRITTEN);
             case MOVED_IN -> {
-                if (isPending(path) || !scanner.isEcho(path)) {
+                if (isPending(path) || !scanner.echoes().isOfRename(path)) {
                     order.closed(path, ++lastSequence, Cause.MOVED);
                     demandWritesBefore(path);
                 }
             }
             case ATTRIBUTES -> {
+                if (scanner.echoes().takeAttributes(path) && !isPending(path)) {
+                    return;
+                }
                 if (dirty.size() >= folder.observation().bounds().sliceMax()
                         && !isPending(path)
                         && !order.isOrdered(path)) {
@@ -381,6 +385,11 @@ public final class Scans {
     /// directory then does not have to be listed when its creation event arrives.
     public void made(RelativePath directory) {
         walk.made(directory);
+    }
+
+    /// Records that this node has changed the attributes of a file, so that the event of that needs no comparison.
+    public void setAttributes(RelativePath path, Inode file) {
+        scanner.echoes().expectAttributes(path, file);
     }
 
     /// Schedules a scan of a path and of everything below it.
@@ -835,6 +844,11 @@ public final class Scans {
     /// Returns whether the path may have changed and is still waiting to be scanned.
     public boolean isPending(RelativePath path) {
         return stateOf(path).isPresent() || largeReads.paths().contains(path);
+    }
+
+    /// Returns whether paths of a bulk change of attributes are waiting for their scan.
+    public boolean hasQueuedAttributes() {
+        return attributes.size() > 0;
     }
 
     /// Returns whether a program has written to the file and has not closed it yet.

@@ -207,6 +207,60 @@ final class FolderIndexTest {
         }
     }
 
+    @Test
+    void intentOfARunSurvivesARestartUntilItsRecordIsUpdated() {
+        MemoryIndexStore stored = new MemoryIndexStore();
+        FolderIndex index = new FolderIndex(stored);
+        Attributes narrowed = new Attributes(0600, 0, "\u20ac".repeat(255), "\u20ac".repeat(255));
+        List<IndexRecord> files = List.of(numbered(1), numbered(2));
+        files.forEach(index::put);
+        index.intend(files.stream()
+                .map(one -> new AttributeIntent(one.inode(), 0, narrowed))
+                .toList());
+        index.put(numbered(1).with(narrowed));
+
+        FolderIndex restarted = new FolderIndex(stored);
+
+        assertThat(restarted.main(new EntryId(1))).isEqualTo(numbered(1).with(narrowed));
+        assertThat(restarted.main(new EntryId(2)))
+                .isEqualTo(numbered(2).intending(numbered(2).diskName(), narrowed));
+        restarted.put(numbered(2));
+        assertThat(new FolderIndex(stored).main(new EntryId(2))).isEqualTo(numbered(2));
+    }
+
+    @Test
+    void prefetchedRecordsAreCurrentAndNeedNoStore() {
+        MemoryIndexStore stored = new MemoryIndexStore();
+        List<IndexRecord> files =
+                IntStream.rangeClosed(1, 40).mapToObj(FolderIndexTest::numbered).toList();
+        files.forEach(new FolderIndex(stored)::put);
+        FolderIndex index = new FolderIndex(stored);
+        index.removeLater(files.getFirst().inode());
+
+        index.prefetch(files.stream().map(IndexRecord::id).toList());
+        stored.clear(new byte[] {'i'});
+        stored.clear(new byte[] {'e'});
+
+        assertThat(index.main(files.getFirst().id())).isNull();
+        assertThat(files.subList(1, files.size())).allMatch(one -> one.equals(index.main(one.id())));
+    }
+
+    private static IndexRecord numbered(int number) {
+        return new IndexRecord(
+                new EntryId(number),
+                new Inode(0, number, 0, 0),
+                new DiskName(Inode.ROOT, Name.of("file" + number)),
+                new Content.File(Digest.of(Bytes.EMPTY), 0),
+                new Revision(1, 0),
+                new Attributes(0644, 0),
+                false,
+                Optional.empty(),
+                new Stamp(Kind.FILE, 0, number, 0, 0, 0, 0, 0644, 1, 0, 0).having(""),
+                true,
+                Writer.NONE,
+                FileKind.PLAIN);
+    }
+
     private IndexRecord record() {
         int file = random.nextInt(FEW);
         Bytes bytes = Bytes.utf8("content " + random.nextInt(3));

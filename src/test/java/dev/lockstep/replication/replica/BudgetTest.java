@@ -158,7 +158,7 @@ final class BudgetTest {
         Work work = count(() -> hint(Hint.Cause.ATTRIBUTES));
 
         assertThat(paths).allMatch(path -> solo.entry(path).attributes().mode() == 0600);
-        work.assertWithin(new Work(7.5, 2.5, 1.0, 1.0, 3.5, 34));
+        work.assertWithin(new Work(7.5, 1.5, 1.0, 1.0, 3.5, 33));
     }
 
     @RepeatedTest(2)
@@ -206,7 +206,7 @@ final class BudgetTest {
                 .noneMatch(path -> solo.catalog
                         .read(view -> view.find(RelativePath.of(path)))
                         .isPresent());
-        work.assertWithin(new Work(6.5, 5.5, 0.0, 1.0, 7.5, 34));
+        work.assertWithin(new Work(6.5, 2.5, 0.0, 1.0, 7.5, 33));
     }
 
     @RepeatedTest(2)
@@ -234,7 +234,7 @@ final class BudgetTest {
         Work work = count(() -> commits.forEach(solo::peerCommits));
 
         assertThat(solo.files()).isEmpty();
-        work.assertWithin(new Work(12.5, 6.5, 0.0, 0.0, 7.5, 29));
+        work.assertWithin(new Work(10.5, 3.5, 0.0, 0.0, 7.5, 27));
     }
 
     @RepeatedTest(2)
@@ -260,7 +260,7 @@ final class BudgetTest {
 
         assertThat(Files.getPosixFilePermissions(solo.folder.resolve(paths.getLast())))
                 .hasSize(2);
-        work.assertWithin(new Work(9.5, 1.5, 0.0, 1.0, 4.5, 23));
+        work.assertWithin(new Work(8.5, 0.5, 0.0, 0.0, 3.5, 18));
         assertThat(count(() -> solo.barrier(true)).hashPasses())
                 .as("in the next rescan")
                 .isZero();
@@ -291,7 +291,7 @@ final class BudgetTest {
         assertThat(solo.files()).hasSize(FILES);
         assertThat(peer.sent()).isEqualTo(FILES);
         assertThat(peer.requests()).isLessThanOrEqualTo(FILES / 8);
-        work.assertWithin(new Work(13.5, 8.5, 1.0, 0.0, 5.5, 162));
+        work.assertWithin(new Work(13.5, 7.0, 1.0, 0.0, 5.5, 162));
     }
 
     private Work count(Runnable cause) throws IOException {

@@ -16,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -74,6 +76,21 @@ final class GrowingFilesTest {
 
     private Provenance provenance() {
         return solo.catalog.read(view -> view.provenance(solo.entry("list")));
+    }
+
+    @Test
+    void longerFileThatIsCopiedOverTheOriginalIsNoAppend() throws Exception {
+        Files.writeString(file, "bob\n", StandardOpenOption.APPEND);
+        solo.awaitSettled();
+        assertThat(provenance().grownSince()).isPresent();
+
+        // This is what `cp -p` does.
+        Files.writeString(file, "ann\nbob\ncy\n");
+        Files.setLastModifiedTime(file, FileTime.from(Instant.now().minusSeconds(3600)));
+        solo.awaitSettled();
+
+        assertThat(solo.entry("list").content()).isEqualTo(SoloFolder.file("ann\nbob\ncy\n"));
+        assertThat(provenance().grownSince()).isEmpty();
     }
 
     @Test

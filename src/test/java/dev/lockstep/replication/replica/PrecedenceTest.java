@@ -157,7 +157,7 @@ final class PrecedenceTest {
     void revertedLocalEditsEnterVersionHistoryExactlyOnceDespiteACrash() throws Exception {
         SoloFolder node = reader();
         var _ = node.holdAllProposals();
-        int count = Proposal.CHANGES_MAX + 6;
+        int count = Proposal.USUAL_CHANGES_MAX + 6;
         for (int i = 0; i < count; i++) {
             Files.writeString(node.folder.resolve("upload" + i), "text " + i);
         }

@@ -72,6 +72,34 @@ final class ProposingRunsTest {
     }
 
     @Test
+    void permissionsOfATreeTakeFewProposals() throws IOException {
+        createTree(3000);
+        int proposals = solo.proposals();
+        List<String> paths = PeerFiles.paths("site", 3000, 20);
+        for (String path : paths) {
+            Files.setPosixFilePermissions(solo.folder.resolve(path), PosixFilePermissions.fromString("rw-------"));
+            hint(path, Hint.Cause.ATTRIBUTES);
+        }
+
+        solo.pass(Duration.ofSeconds(3));
+
+        assertThat(paths).allMatch(path -> solo.entry(path).attributes().mode() == 0600);
+        assertThat(solo.proposals() - proposals).isLessThanOrEqualTo(4);
+    }
+
+    @Test
+    void filesOfALargeDeletedTreeTakeFewProposals() throws IOException {
+        createTree(3000);
+        int proposals = solo.proposals();
+        deleteTree();
+
+        solo.pass(Duration.ofSeconds(3));
+
+        assertThat(solo.catalog.find(RelativePath.of("site"))).isEmpty();
+        assertThat(solo.proposals() - proposals).isLessThanOrEqualTo(6);
+    }
+
+    @Test
     void fileThatIsSavedByARenameKeepsItsEntry() throws IOException {
         EntryId before = solo.entry("replaced").id();
         Path written = Files.writeString(solo.folder.resolve("replaced.new"), "saved over");

@@ -60,6 +60,9 @@ public final class CommandCodec {
     /// The first log format that allows more than [Proposal#GROUP_MAX] changes in a proposal.
     private static final int MANY_CHANGES = 4;
 
+    /// The first log format that allows more than [Proposal#USUAL_CHANGES_MAX] changes in a proposal.
+    private static final int LONG_PROPOSALS = 8;
+
     /// The first log format that supports [Command.UseOwnerNumbers] and [Attributes#DIRECTORY_BITS].
     private static final int OWNER_NUMBERS = 5;
     /// The first log format that supports [Command.StepRemoval].
@@ -172,8 +175,11 @@ public final class CommandCodec {
         return Messages.encode(message.build());
     }
 
-    private static int changesMax(int format) {
-        return format >= MANY_CHANGES ? Proposal.CHANGES_MAX : Proposal.GROUP_MAX;
+    public static int changesMax(int format) {
+        if (format >= LONG_PROPOSALS) {
+            return Proposal.CHANGES_MAX;
+        }
+        return format >= MANY_CHANGES ? Proposal.USUAL_CHANGES_MAX : Proposal.GROUP_MAX;
     }
 
     /// Returns the log format that an encoded command declares (1 to 127), or 0 if the bytes are not a command.

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /// Looks up the catalog paths of entries, and the ordered directories that contain them. The results are cached
 /// until a commit changes a name. Only the control loop uses this class.
@@ -136,7 +137,11 @@ public final class AgreedPaths {
     /// hash as a key. Returns empty if the entry is a deleted directory, because no change waits for the removal
     /// of an empty directory.
     public OptionalInt orderedKey(EntryId id) {
-        Entry entry = catalog.entry(id);
+        return orderedKey(id, catalog.entry(id));
+    }
+
+    /// @param entry the entry with this id; null if it was deleted
+    public OptionalInt orderedKey(EntryId id, @Nullable Entry entry) {
         IndexRecord record = entry == null ? stores.index().main(id) : null;
         Optional<RelativePath> path = entry != null
                 ? of(entry)

@@ -157,7 +157,9 @@ public final class Backlog {
             EntryId id = record == null ? file.id() : record.id();
             Entry entry = commit.entries().get(id);
             boolean isNew = file.id().equals(EntryId.ROOT) && record != null;
-            boolean isSettled = (!file.content().isDirectory() || isNew)
+            boolean isInPlace =
+                    entry != null && id.equals(file.id()) && !commit.moved().contains(id);
+            boolean isSettled = (!file.content().isDirectory() || isNew || isInPlace)
                     && commit.touched().contains(id)
                     && !observation.isDiffering(file.inode())
                     && !outgoing.contains(file.inode())

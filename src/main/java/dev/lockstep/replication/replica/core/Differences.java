@@ -11,11 +11,12 @@ import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.reconcile.UpToDate;
 import dev.lockstep.replication.replica.core.DeferredEntries.Deferred;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,16 +48,23 @@ public final class Differences {
     /// @param files the differing files that cannot be looked up through a catalog entry
     /// @param shadowed the index records whose name has been taken over by another file. Except after a power
     ///     loss, these are only directories whose name has become free again
-    public record Page(List<Deferred> entries, List<Inode> files, List<IndexRecord> shadowed, boolean isLast) {
+    /// @param current the catalog entries of `entries` at the time of the comparison, unless they were deleted
+    public record Page(
+            List<Deferred> entries,
+            List<Inode> files,
+            List<IndexRecord> shadowed,
+            Map<EntryId, Entry> current,
+            boolean isLast) {
         /// Returns a copy of this page in which each entry is tagged with the ordered directory that contains
         /// it. This is a separate step because only the control loop can look up ordered directories.
-        public Page in(Function<EntryId, OptionalInt> ordered) {
+        public Page in(BiFunction<EntryId, @Nullable Entry, OptionalInt> ordered) {
             return new Page(
                     entries.stream()
-                            .map(entry -> entry.in(ordered.apply(entry.id())))
+                            .map(entry -> entry.in(ordered.apply(entry.id(), current.get(entry.id()))))
                             .toList(),
                     files,
                     shadowed,
+                    current,
                     isLast);
         }
 
@@ -79,14 +87,14 @@ public final class Differences {
 
     /// Continues the comparison until it has found a full page of differences, or has reached the end.
     public Page next() {
-        Page page = new Page(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), false);
+        Page page = new Page(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new HashMap<>(), false);
         while (page.size() < AT_ONCE) {
             if (records == null) {
                 compareEntries(page);
             } else if (mayHaveSurplus && records.hasNext()) {
                 compare(records.next(), page);
             } else {
-                return new Page(page.entries(), page.files(), page.shadowed(), true);
+                return new Page(page.entries(), page.files(), page.shadowed(), page.current(), true);
             }
         }
         return page;
@@ -102,6 +110,7 @@ public final class Differences {
             if (record == null || !UpToDate.isRecorded(record, entry, mains::get)) {
                 mayHaveSurplus = true;
                 if (entry.changed().logIndex() <= logIndex) {
+                    page.current().put(entry.id(), entry);
                     page.entries()
                             .add(found(
                                     entry.id(),

@@ -14,15 +14,15 @@ import dev.lockstep.replication.replica.core.RemoteChange.Since;
 import dev.lockstep.replication.replica.core.RemoteChange.Suspended;
 import dev.lockstep.replication.scan.observed.HeapBounds;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -35,7 +35,7 @@ public final class IncomingChanges {
     private static final RemoteChange READY = new RemoteChange.Ready(false);
     private static final RemoteChange PASSED = new RemoteChange.Ready(true);
 
-    private final NavigableMap<EntryId, Pending> window = new TreeMap<>();
+    private final Map<EntryId, Pending> window = new LinkedHashMap<>();
     private final int windowMax;
     private final DeferredEntries deferred;
     private final CommitPositions positions = new CommitPositions();
@@ -220,8 +220,7 @@ public final class IncomingChanges {
         long comparedIndex = Long.MAX_VALUE;
         List<Held> held = new ArrayList<>();
         boolean isCatchingUp = !deferred.isEmpty();
-        for (Pending entry :
-                isAnyUnqueued() ? window.tailMap(EntryId.ROOT, false).values() : List.<Pending>of()) {
+        for (Pending entry : isAnyUnqueued() ? withoutRoot() : List.<Pending>of()) {
             isCatchingUp |= entry.state == Suspended.DOWNLOADING;
             if (entry.state != Suspended.QUEUED && !entry.isCompared) {
                 comparedIndex = Math.min(comparedIndex, entry.indexBefore());
@@ -283,10 +282,17 @@ public final class IncomingChanges {
         return id.equals(EntryId.ROOT) ? Long.MAX_VALUE : entry == null ? 0 : entry.indexBefore();
     }
 
+    private Collection<Pending> withoutRoot() {
+        Pending root = window.get(EntryId.ROOT);
+        return root == null
+                ? window.values()
+                : window.values().stream().filter(one -> !one.equals(root)).toList();
+    }
+
     /// Returns the lowest [#indexBefore] in the window.
     long lowestIndexBefore() {
         long lowest = Long.MAX_VALUE;
-        for (Pending entry : window.tailMap(EntryId.ROOT, false).values()) {
+        for (Pending entry : withoutRoot()) {
             lowest = Math.min(lowest, entry.indexBefore());
         }
         return lowest;

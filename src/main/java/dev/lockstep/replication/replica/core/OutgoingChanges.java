@@ -190,6 +190,10 @@ public final class OutgoingChanges implements ProposedFiles {
                 .sorted(Comparator.comparing(held -> held.change().span().last()));
     }
 
+    public boolean isAnyHeld(Predicate<Held> isWanted) {
+        return records.values().stream().anyMatch(one -> one.state instanceof Held held && isWanted.test(held));
+    }
+
     /// Returns the number of changed files that are not waiting for an outcome.
     public int toPropose() {
         return (int) missing.size()

@@ -68,6 +68,10 @@ public final class BacklogWindow implements TurnTaker {
     private Set<Position> idle = Set.of();
 
     private long reviewedNanos;
+    /// When all entries of the window were last examined. That is costly, and can wait while files are being
+    /// written.
+    private long examinedNanos;
+
     private long progressNanos;
     private long stepsDone;
     private Pass pass = new Pass(Long.MAX_VALUE, 0, OptionalLong.empty());
@@ -103,6 +107,7 @@ public final class BacklogWindow implements TurnTaker {
         if (deferred.isEmpty()) {
             pass = new Pass(Long.MAX_VALUE, nowNanos, OptionalLong.empty());
             checkedNanos = nowNanos;
+            examinedNanos = nowNanos;
             progressNanos = nowNanos;
         } else if (backlog.queue().size() > 0) {
             checkedNanos = nowNanos;
@@ -208,13 +213,20 @@ public final class BacklogWindow implements TurnTaker {
 
     /// Loads the next backlog entries from disk if too few of the entries in memory are making progress.
     private void advance(long nowNanos) {
-        if (steps.done() != stepsDone || steps.isFetching()) {
+        boolean isWriting = steps.done() != stepsDone;
+        if (isWriting || steps.isFetching()) {
             stepsDone = steps.done();
             progressNanos = nowNanos;
         }
         if (steps.isFetchingFull() || (deferred.isPassOver() && !isNextPassDue(nowNanos))) {
             return;
         }
+        if ((isWriting || steps.isBehind())
+                && size() > entriesMax / 4
+                && nowNanos - examinedNanos < CHECK_EVERY_NANOS) {
+            return;
+        }
+        examinedNanos = nowNanos;
         boolean isStalled = nowNanos - progressNanos >= STALLED_NANOS;
         List<Position> entries = deferrable();
         Predicate<Position> isBlocked = (isStalled ? Set.copyOf(entries) : blocked(entries, nowNanos))::contains;

@@ -127,6 +127,9 @@ public final class CommitIntake {
         // The commit has changed these entries, so writes that failed before may succeed now.
         applied.touched().forEach(id -> retries.renew(RetryKey.of(id)));
         backlog.committed(applied);
+        if (decided.isEmpty() && applied.touched().size() > 1) {
+            index.prefetch(applied.touched());
+        }
         try (var _ = contents.stay()) {
             keepSuperseded(applied, decided);
             spill(contents);

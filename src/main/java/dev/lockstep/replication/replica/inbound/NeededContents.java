@@ -109,7 +109,7 @@ public final class NeededContents {
         }
         retries.failed(RetryKey.of(entry.id()));
         prefetch(entry, create.to());
-        pauseIfFetched(file, RetryKey.of(entry.id()));
+        pauseIfFetched(entry);
         return true;
     }
 
@@ -148,18 +148,19 @@ public final class NeededContents {
         boolean isAwaited = fetches.joinFetch(file, key);
         if (isAwaited) {
             retries.failed(key);
-            pauseIfFetched(file, key);
+            pauseIfFetched(entry);
         }
         return isAwaited || fetches.isFull();
     }
 
     /// Excludes an entry from reconciliation while its content is being downloaded. An entry that other files
     /// have to wait for is not excluded.
-    void pauseIfFetched(Content.File content, RetryKey key) {
-        if (key instanceof RetryKey.OfEntry(EntryId id)
+    void pauseIfFetched(Entry entry) {
+        EntryId id = entry.id();
+        if (entry.content() instanceof Content.File content
                 && !trees.incoming().isInOrder(id)
-                && !trees.agreed().orderedKey(id).isPresent()
-                && fetches.joinFetch(content, key)) {
+                && !trees.agreed().orderedKey(id, entry).isPresent()
+                && fetches.joinFetch(content, RetryKey.of(id))) {
             trees.incoming().suspend(id, RemoteChange.Suspended.DOWNLOADING);
             trees.backlog().dropFilesOf(id);
         }

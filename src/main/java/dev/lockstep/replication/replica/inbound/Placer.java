@@ -41,6 +41,12 @@ public final class Placer {
         materializer.announce(steps);
     }
 
+    /// Ends a plan or a slice of runs. The caller has to write the folder index.
+    void end() {
+        reveal();
+        materializer.endAnnounced();
+    }
+
     /// Like [#placeInBatch], but replacements form batches too. A replaced file may stay in the staging directory until
     /// [#reveal]. A step that needs its content before then fails, and is left to a plan.
     ///

@@ -112,7 +112,7 @@ public final class PlacingRuns implements TurnTaker {
                     ? rest.subList(run.size(), rest.size())
                     : List.of();
         }
-        placer.reveal();
+        placer.end();
         trees.index().write();
         return queue.size() < queued;
     }
@@ -121,16 +121,20 @@ public final class PlacingRuns implements TurnTaker {
         return trees.agreed().orderedAbove(change.path()).isPresent();
     }
 
-    /// Returns the run with which the changes begin. Its steps do not depend on each other.
+    /// Returns the run with which the changes begin. Its steps do not depend on each other. Changes of attributes
+    /// never do, so a run of them may span directories.
     private List<PlainChange> firstRun(
             List<QueuedChange> changes, Catalog.View catalog, PlainChanges plain, HeldPredecessors earlier) {
         List<PlainChange> run = new ArrayList<>();
+        boolean isOnlyAttributes = true;
         for (QueuedChange change : changes) {
-            boolean isInRun =
-                    change.path().parent().equals(changes.getFirst().path().parent())
-                            && backlog.incoming().is(change.id(), RemoteChange.Suspended.QUEUED);
+            boolean isElsewhere =
+                    !change.path().parent().equals(changes.getFirst().path().parent());
+            boolean isInRun = (!isElsewhere || isOnlyAttributes)
+                    && backlog.incoming().is(change.id(), RemoteChange.Suspended.QUEUED);
             Optional<Step> step = isInRun ? plain.stepFor(catalog, change.id(), change.entry()) : Optional.empty();
-            if (step.isEmpty() || !earlier.allow(change, step.get())) {
+            isOnlyAttributes &= step.orElse(null) instanceof Step.SetAttributes;
+            if (step.isEmpty() || (isElsewhere && !isOnlyAttributes) || !earlier.allow(change, step.get())) {
                 break;
             }
             run.add(new PlainChange(change, step.get()));

@@ -127,7 +127,7 @@ public final class StepOutcomes {
             case StepResult.Missing missing -> {
                 retries.failed(key);
                 needed.fetches().add(missing, key);
-                needed.pauseIfFetched(missing.content(), key);
+                Optional.ofNullable(NeededContents.placedEntry(step)).ifPresent(needed::pauseIfFetched);
             }
             case StepResult.Pending() -> retries.failed(key);
             case StepResult.Busy(RelativePath path) ->
@@ -188,6 +188,10 @@ public final class StepOutcomes {
         IndexRecord record = entry == null ? null : index.main(entry.id());
         if (record != null && record.content() instanceof Content.File file) {
             contents.inline().placed(file.digest(), record.inode());
+        }
+        if (step instanceof Step.SetAttributes(Item item, var _)) {
+            Optional.ofNullable(observation.path(item.diskName()))
+                    .ifPresent(path -> scans.setAttributes(path, item.inode()));
         }
         if (touchesRules(step) && rules.read()) {
             scans.subtree(RelativePath.ROOT);

@@ -107,6 +107,7 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
             }
         }
         boolean isAny = placing.run();
+        placer.end();
         plan.steps().forEach(step -> settle(step, plan));
         // Directories come first, even if they have not fitted into the window.
         plan.withoutParent().keySet().forEach(backlog::loadDirectory);

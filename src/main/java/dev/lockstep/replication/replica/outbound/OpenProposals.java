@@ -48,6 +48,9 @@ public final class OpenProposals implements TurnTaker {
     /// bulk copy, but still reads other files.
     static final int PENDING_MAX = 1024;
 
+    /// The longest pause between two proposals of a bulk change of attributes.
+    private static final long GATHERING_NANOS = 300_000_000;
+
     private final FolderTrees trees;
     private final Scans scans;
     private final StageTimes times;
@@ -62,6 +65,7 @@ public final class OpenProposals implements TurnTaker {
     private final SentProposals sent;
     private final EarlierProposals earlier;
     private int reverting;
+    private long gatheringUntilNanos;
 
     public OpenProposals(
             NodeId node,
@@ -74,6 +78,7 @@ public final class OpenProposals implements TurnTaker {
         this.trees = trees;
         this.scans = scans;
         this.times = times;
+        this.gatheringUntilNanos = times.nowNanos();
         this.proposer = proposer;
         this.contents = contents;
         this.copies = contents.copies();
@@ -183,7 +188,7 @@ public final class OpenProposals implements TurnTaker {
     }
 
     public boolean isFull() {
-        return undecided.size() >= PENDING_MAX
+        return undecided.size() - sent.surplus() >= PENDING_MAX
                 || (undecided.size() > 0 && contents.small().isFilling());
     }
 
@@ -191,10 +196,22 @@ public final class OpenProposals implements TurnTaker {
     public void send() {
         while (!queued.isEmpty()
                 && proposer.hasRoom()
-                && (queued.hasOvertaken()
-                        || !proposer.isSaturatedBy(sent.changes().count()))) {
-            sent.send(queued.nextBatch(proposer.fittingBytes()));
+                && (queued.hasOvertaken() || !(proposer.isSaturatedBy(sent.weight()) || isGathering()))) {
+            sent.send(queued.nextBatch(proposer.fittingBytes(), lightMax()));
+            gatheringUntilNanos = times.nowNanos() + GATHERING_NANOS;
         }
+    }
+
+    private int lightMax() {
+        return proposer.isFar() ? Proposal.USUAL_CHANGES_MAX : trees.catalog().changesMax();
+    }
+
+    /// Returns whether the next proposal waits for the changes of attributes that the scan is about to add.
+    private boolean isGathering() {
+        return gatheringUntilNanos - times.nowNanos() > 0
+                && scans.hasQueuedAttributes()
+                && !isFull()
+                && queued.hasOnlyLight(lightMax());
     }
 
     @Override
@@ -233,7 +250,9 @@ public final class OpenProposals implements TurnTaker {
 
     @Override
     public long restNanos(long nowNanos) {
-        return proposer.restNanos(nowNanos);
+        return Math.min(
+                proposer.restNanos(nowNanos),
+                !queued.isEmpty() && isGathering() ? gatheringUntilNanos - nowNanos : NEVER);
     }
 
     // --- outcomes ---

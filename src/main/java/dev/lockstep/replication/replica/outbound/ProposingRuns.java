@@ -96,8 +96,8 @@ public final class ProposingRuns {
 
     /// Proposes the changes that are plain and ready.
     ///
-    /// @return whether bulk work is waiting for a copy, a directory, events or outcomes, and no other file could
-    ///     pass it. A plan would then only hold the files back
+    /// @return whether bulk work is waiting for a copy, a directory, events, its scan or outcomes, and no
+    ///     other file could pass it. A plan would then only hold the files back
     public boolean advance(long nowNanos) {
         if (outgoing.toCompare().isEmpty() && !isFull.getAsBoolean()) {
             trees.backlog().resumeMissing();
@@ -126,7 +126,8 @@ public final class ProposingRuns {
                 .map(IndexRecord::inode)
                 .collect(Collectors.toSet()));
         if (others.deleted().isEmpty() && !trees.backlog().hasMissed()) {
-            return proposeTouched(others.touched(), plain, nowNanos) && proposeFiles(saved, plain, nowNanos);
+            return proposeTouched(others.touched(), plain, nowNanos)
+                    && (saved.isEmpty() ? scans.hasQueuedAttributes() : proposeFiles(saved, plain, nowNanos));
         }
         // A deletion that is not plain waits until no proposal is pending, which might never happen beside runs.
         return saved.isEmpty() && others.touched().isEmpty() && proposeDeletions(others.deleted(), plain, nowNanos);
@@ -202,14 +203,14 @@ public final class ProposingRuns {
     private boolean proposeDeletions(List<IndexRecord> deleted, PlainChanges plain, long nowNanos) {
         if (deleted.isEmpty()
                 || !order.names().directories().isEmpty()
-                || !outgoing.held().allMatch(held -> held.change().kind() == ChangeKind.DELETION)) {
+                || outgoing.isAnyHeld(held -> held.change().kind() != ChangeKind.DELETION)) {
             return false;
         }
         int smallMax =
                 Math.min(PlainChanges.SMALL_DELETION_MAX, observation.bounds().sliceMax());
         if (deleted.size() + outgoing.postponedMissing() > smallMax || walk.hasMoreThan(smallMax)) {
             boolean mustWait = isFull.getAsBoolean() || !areEventsDrained();
-            return mustWait ? hasMoreDeletions() : proposeDeletedSlice(2 * smallMax, plain, nowNanos);
+            return mustWait ? hasMoreDeletions() : proposeDeletedSlice(4 * smallMax, plain, nowNanos);
         }
         List<Step.ProposedChange> changes = deletions(deleted, plain);
         // A deletion is conditional if its directory is gone too. A plan puts such a small tree into one commit.

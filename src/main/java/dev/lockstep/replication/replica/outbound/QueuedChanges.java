@@ -89,19 +89,47 @@ final class QueuedChanges {
         }
     }
 
+    /// Returns whether fewer than `limit` changes are queued, and all of them are light.
+    boolean hasOnlyLight(int limit) {
+        int changes = 0;
+        for (Group group : ready) {
+            changes += group.changes().size();
+            if (changes >= limit || !isLight(group.changes())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// A change is *light* if it deletes one file of the folder or sets its attributes. It costs so little that the
+    /// round of messages for a proposal would weigh more than 256 of them.
+    private static boolean isLight(List<Step.ProposedChange> group) {
+        for (Step.ProposedChange one : group) {
+            if (one.agreed().size() != 1 || !(one.change() instanceof Change.SetAttributes || Lineup.isDeletion(one))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// Removes and returns as many changes as fit into one proposal, assuming paths of normal length.
-    List<Step.ProposedChange> nextBatch(int fittingBytes) {
+    ///
+    /// @param lightMax the limit for a proposal that has only light changes
+    List<Step.ProposedChange> nextBatch(int fittingBytes, int lightMax) {
         List<Step.ProposedChange> batch = new ArrayList<>();
         int contentBytes = 0;
         int records = 0;
         boolean isAhead = hasOvertaken();
         proposalsAhead = isAhead ? proposalsAhead + 1 : 0;
-        while (!ready.isEmpty() && records <= RECORDS_MAX && (!isAhead || hasOvertaken())) {
+        boolean isLight = true;
+        while (!ready.isEmpty() && (isLight || records <= RECORDS_MAX) && (!isAhead || hasOvertaken())) {
             List<Step.ProposedChange> group = ready.getFirst().changes();
             for (Step.ProposedChange proposed : group) {
                 contentBytes += contentBytes(proposed);
             }
-            boolean isFull = batch.size() + group.size() > Proposal.CHANGES_MAX || contentBytes > fittingBytes;
+            isLight &= isLight(group);
+            boolean isFull = batch.size() + group.size() > (isLight ? lightMax : Proposal.USUAL_CHANGES_MAX)
+                    || contentBytes > fittingBytes;
             if (!batch.isEmpty() && (isFull || !person(group).equals(person(batch)))) {
                 break;
             }

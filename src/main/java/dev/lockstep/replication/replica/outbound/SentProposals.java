@@ -6,6 +6,7 @@ import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.OperationId;
+import dev.lockstep.base.model.Proposal;
 import dev.lockstep.base.model.Receipt;
 import dev.lockstep.disk.index.ProposalRecord;
 import dev.lockstep.replication.kind.FileKinds;
@@ -61,6 +62,22 @@ final class SentProposals {
 
     Stream<Step.ProposedChange> changes() {
         return sent.values().stream().flatMap(proposal -> proposal.changes().stream());
+    }
+
+    /// Returns the number of changes in flight. A long proposal of light changes counts like a usual full one.
+    int weight() {
+        return sent.values().stream()
+                .mapToInt(proposal -> Math.min(proposal.changes().size(), Proposal.USUAL_CHANGES_MAX))
+                .sum();
+    }
+
+    /// Returns the number of changes in flight that [#weight] leaves out.
+    int surplus() {
+        int surplus = 0;
+        for (Sent proposal : sent.values()) {
+            surplus += Math.max(0, proposal.changes().size() - Proposal.USUAL_CHANGES_MAX);
+        }
+        return surplus;
     }
 
     /// Returns the operation ids of the proposals in flight, oldest first.

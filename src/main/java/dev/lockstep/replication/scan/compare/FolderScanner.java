@@ -40,7 +40,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -54,19 +53,18 @@ public final class FolderScanner {
     /// If a file has changed within this time, a program may still be writing to it.
     private static final long SETTLE_NANOS = 200_000_000;
 
-    private static final int LARGE_AT_ONCE_MAX = 8;
     private static final int LEFT_BEHIND_MAX = 1_000;
     /// The other names of a file with more hard links than this are checked only once for each change of the file.
     private static final int FEW_LINKS = 8;
 
     private static final int LINKED_MAX = 1024;
+
     private static final Content UNREAD = new Content.File(Digest.of(Bytes.EMPTY), 0);
 
     /// The deleted directories that [#leaveBehind] has kept. A directory that is missing here, for example after
     /// a restart, is replicated again as an empty directory.
     private final SequencedSet<RelativePath> leftBehind = new LinkedHashSet<>();
 
-    private final Semaphore largeReads = new Semaphore(LARGE_AT_ONCE_MAX);
     private final FolderRoot root;
     private final FolderIndex index;
     private final Observation observation;
@@ -80,6 +78,7 @@ public final class FolderScanner {
     private final PathProbe probe;
     private final DroppedBits droppedBits;
     private final ProposedFiles undecided;
+    private final EchoChecks echoes;
     private final List<RelativePath> otherLinks = new ArrayList<>();
 
     private final Map<RelativePath, StableRead> readFiles = new HashMap<>();
@@ -87,6 +86,7 @@ public final class FolderScanner {
     private final SequencedSet<Stamp> linked = new LinkedHashSet<>();
     /// The directories that have been found since the last call of [#begin].
     private final Map<RelativePath, Inode> directories = new HashMap<>();
+
     private boolean isAnsweringRequests;
 
     /// @param contents receives the bytes of small changed files
@@ -103,6 +103,7 @@ public final class FolderScanner {
         this.droppedBits = new DroppedBits(folder);
         this.open = new OpenFiles(root);
         this.undecided = folder.undecided();
+        this.echoes = new EchoChecks(folder, proof);
         this.probe = new PathProbe(folder, this);
     }
 
@@ -126,6 +127,10 @@ public final class FolderScanner {
 
     public DroppedBits droppedBits() {
         return droppedBits;
+    }
+
+    public EchoChecks echoes() {
+        return echoes;
     }
 
     public PathProbe probe() {
@@ -214,24 +219,6 @@ public final class FolderScanner {
                     ? new ScanResult.Unsettled()
                     : new ScanResult.Compared();
         });
-    }
-
-    /// Returns whether the event of a rename to the path is an echo: the path has the file that this node has
-    /// placed there, and a comparison would find it unchanged. This costs one statx(2).
-    public boolean isEcho(RelativePath path) {
-        IndexRecord record = index.at(path);
-        if (record == null
-                || !(record.content() instanceof Content.File)
-                || !record.isOrdinary()
-                || record.stamp().lists() == null
-                || owners.xattrs().isIncomplete(record.stamp())
-                || observation.isDiffering(record.inode())
-                || undecided.contains(record.inode())
-                || !path.equals(observation.path(record.diskName()))) {
-            return false;
-        }
-        Stamp stamp = Io.orNull(() -> root.stat(path));
-        return stamp != null && stamp.isUnchangedSince(record.stamp()) && proof.isProof(record, stamp, Cause.MOVED);
     }
 
     /// Returns whether a program may have a new file open. This method asks the kernel instead of waiting for a
@@ -521,14 +508,14 @@ public final class FolderScanner {
                 seeUnread(inode, diskName, stamp);
                 boolean isRewritten = record == null ? index.at(diskName) != null : !stamp.isLongerThan(record.stamp());
                 return new ScanResult.Large(
-                        earlier(inode, diskName),
+                        earlier(inode, diskName, stamp),
                         isRewritten,
                         Optional.of(stamp).filter(_ -> mayGrow));
             }
             read = reader.read(
                     new FileReader.Found(path, stamp, EditedBytes.UNUSED, mayGrow),
                     cause != Cause.WRITTEN && record != null,
-                    earlier(inode, diskName));
+                    earlier(inode, diskName, stamp));
         }
         if (read == null) {
             seeUnread(inode, diskName, stamp);
@@ -600,14 +587,23 @@ public final class FolderScanner {
                 record.kind()));
     }
 
-    /// Returns the earlier versions of the file on which a new edit may be based.
-    private Set<Content> earlier(Inode inode, DiskName diskName) {
+    /// Returns the earlier versions of the file that a new edit may continue.
+    private Set<Content> earlier(Inode inode, DiskName diskName, Stamp now) {
         Set<Content> earlier = new HashSet<>();
-        Optional<IndexRecord> base = Optional.ofNullable(base(inode, diskName));
+        Optional<IndexRecord> base =
+                Optional.ofNullable(base(inode, diskName)).filter(record -> !isCopiedOver(record, now));
         base.map(IndexRecord::content).ifPresent(earlier::add);
         base.flatMap(IndexRecord::intent).flatMap(IndexRecord.Intent::longer).ifPresent(earlier::add);
         undecided.content(inode).ifPresent(earlier::add);
         return earlier;
+    }
+
+    /// Returns whether the file's mtime is before its last recorded change. An append would have set a later one,
+    /// so a program such as `cp -p` has overwritten the file, even if it still begins with the old bytes.
+    private static boolean isCopiedOver(IndexRecord record, Stamp now) {
+        return record.isOrdinary()
+                && now.isSameInode(record.stamp())
+                && now.mtimeNanos() < record.stamp().ctimeNanos();
     }
 
     /// Returns the index record of the file. If the file has no record, returns the record of the file that
@@ -757,32 +753,27 @@ public final class FolderScanner {
         }
     }
 
-    /// Reads a file of any size. Blocks while [#LARGE_AT_ONCE_MAX] other reads are in progress. Can be called on
-    /// any thread.
+    /// Reads a file of any size. Can be called on any thread.
     ///
     /// @return null if the file changed during the read
     @Nullable
     StableRead readLarge(RelativePath path, ScanResult.Large file, LongFunction<EditedBytes> passed)
             throws IOException {
-        largeReads.acquireUninterruptibly();
-        try {
-            Stamp now = root.stat(path);
-            Stamp stamp = file.upTo()
-                    .filter(before -> now != null && now.isLongerThan(before))
-                    .orElse(now);
-            return stamp == null || stamp.kind() != Kind.FILE
-                    ? null
-                    : reader.read(
-                            new FileReader.Found(
-                                    path,
-                                    stamp,
-                                    passed.apply(stamp.sizeBytes()),
-                                    file.upTo().isPresent()),
-                            true,
-                            file.earlier());
-        } finally {
-            largeReads.release();
-        }
+
+        Stamp now = root.stat(path);
+        Stamp stamp = file.upTo()
+                .filter(before -> now != null && now.isLongerThan(before))
+                .orElse(now);
+        return stamp == null || stamp.kind() != Kind.FILE
+                ? null
+                : reader.read(
+                        new FileReader.Found(
+                                path,
+                                stamp,
+                                passed.apply(stamp.sizeBytes()),
+                                file.upTo().isPresent()),
+                        true,
+                        file.earlier());
     }
 
     /// Discards the scan result and the cached bytes of a file, if [Observation#unsee] allows it.

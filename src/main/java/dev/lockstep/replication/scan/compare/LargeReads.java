@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -18,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// Reads large files in worker threads, so that they do not block the control loop. Only the control loop uses
 /// this class.
 public final class LargeReads {
+    /// Further reads wait.
+    private static final int AT_ONCE_MAX = 8;
+
+    private final Semaphore permits = new Semaphore(AT_ONCE_MAX);
     private final FolderScanner scanner;
     private final Background background;
     private final LongSupplier clock;
@@ -64,10 +69,13 @@ public final class LargeReads {
     }
 
     private Optional<StableRead> read(RelativePath path, ScanResult.Large file) {
+        permits.acquireUninterruptibly();
         try {
             return Optional.ofNullable(scanner.readLarge(path, file, size -> edited.apply(size, file.isRewritten())));
         } catch (IOException unreadableNow) {
             return Optional.empty();
+        } finally {
+            permits.release();
         }
     }
 

@@ -95,6 +95,19 @@ final class CommandFormatTest {
         assertThat(CommandCodec.decode(encoded(3, changes))).isEmpty();
     }
 
+    @Test
+    void proposalOfMoreThan256ChangesIsUnreadableBeforeFormat8() {
+        assertThat(CommandCodec.decode(encoded(8, Collections.nCopies(1024, Change.nothing()))))
+                .isPresent();
+        assertThat(CommandCodec.decode(encoded(7, Collections.nCopies(256, Change.nothing()))))
+                .isPresent();
+        assertThat(CommandCodec.decode(encoded(7, Collections.nCopies(257, Change.nothing()))))
+                .isEmpty();
+        assertThat(new Catalog(new MemoryStore()).changesMax())
+                .as("beside release 1.2")
+                .isEqualTo(256);
+    }
+
     /// A stored log has to produce the same tree as it did when it was written.
     @ParameterizedTest
     @CsvSource({"5, new", "6, old"})

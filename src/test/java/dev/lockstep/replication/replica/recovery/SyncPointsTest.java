@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -136,7 +137,7 @@ final class SyncPointsTest {
         OutgoingChanges outgoing = new OutgoingChanges(solo.index, bounds);
         Observation observation = outgoing.observation();
         Backlog backlog = new Backlog(solo.catalog, solo.index, outgoing, System::nanoTime);
-        backlog.found(new Differences.Page(List.of(), List.of(), List.of(), true));
+        backlog.found(new Differences.Page(List.of(), List.of(), List.of(), Map.of(), true));
         backlog.incoming().changed(solo.index.byContent(digest, 1).getFirst().id());
         backlog.handled(1);
         Background here = new Background(Runnable::run, Runnable::run);
