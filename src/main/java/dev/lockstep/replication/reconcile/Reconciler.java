@@ -418,6 +418,7 @@ public final class Reconciler {
                 || (item != null
                         && written != null
                         && !isIntended
+                        && !mayHaveUnseenAttributes(written, item)
                         && (trees.isNameAgreed(item) || isIndependentMove(written, item))
                         && trees.isReachable(item.diskName()));
         if (written == null || trees.undecided().contains(file) || !isCertain || isLeftToNeighbour(written)) {
@@ -459,6 +460,16 @@ public final class Reconciler {
         } else if (item.isRead()) {
             compareSurplus(written, item);
         }
+    }
+
+    /// Returns whether this node may have set the attributes of the file just before it was killed. Until the scan
+    /// reaches the file, the item only repeats the index record. Dropping the intent now would make those
+    /// attributes look like a user's change.
+    private static boolean mayHaveUnseenAttributes(IndexRecord record, Item item) {
+        return record.intent()
+                        .filter(intent -> !intent.attributes().equals(record.attributes()))
+                        .isPresent()
+                && item.stamp().isUnchangedSince(record.stamp());
     }
 
     /// Returns whether the file is not compared, because it is becoming a part of another file.
