@@ -1734,4 +1734,18 @@ final class FoundBySimulationTest {
                         .violations())
                 .isEmpty();
     }
+
+    @Test
+    void fileThatIsFoundAboveAScannedPathIsRead() {
+        happens(346.558, new Happening.LeaderChanges(1));
+        acts(700.000, 3, new UserStep.MakeDirectories(at("b/a")), 0);
+        acts(700.000, 3, new UserStep.MakeSymlink(at("b/a/a"), "/outside/a"), 0);
+        acts(701.399, 2, new UserStep.MakeDirectories(at("b")), 23);
+        acts(701.735, 2, new UserStep.Remove(at("b/b")), 0);
+        acts(742.725, 2, new UserStep.Open(1, at("~a"), UserStep.Opening.TRUNCATE), 18);
+        acts(742.725, 2, new UserStep.Rename(at("~a"), at("a"), RenameMode.REPLACE), 0);
+        acts(742.725, 1, new UserStep.Rename(at("a"), at("b/a"), RenameMode.EXCHANGE), 19);
+        happens(753.084, new Happening.Deaf(1));
+        assertHolds(new Setting(4502133, 3, 4000000, true, Long.MAX_VALUE, 200000000, true, true, false, true, false));
+    }
 }

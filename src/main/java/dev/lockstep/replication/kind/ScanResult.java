@@ -1,6 +1,7 @@
 package dev.lockstep.replication.kind;
 
 import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.folder.metadata.Stamp;
 import dev.lockstep.disk.index.Inode;
 import java.util.Optional;
@@ -28,6 +29,9 @@ public sealed interface ScanResult {
 
     /// A program is writing to the file. The caller should compare the path again shortly.
     record Unsettled() implements ScanResult {}
+
+    /// An ancestor of the path is a file that has not been read yet. The caller should compare both again shortly.
+    record BelowUnread(RelativePath file) implements ScanResult {}
 
     /// The file is large. The caller should read it with `FolderScanner.readLarge`, and then compare the path
     /// again.

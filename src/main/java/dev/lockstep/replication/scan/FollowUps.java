@@ -88,6 +88,10 @@ final class FollowUps {
                     case SCAN -> dirty.later(path, sequence, nowNanos, DirtyPaths.SETTLE_LONGEST_NANOS, Use.NONE);
                 }
             }
+            case ScanResult.BelowUnread(RelativePath file) -> {
+                take(new Walk.Visit(file, sequence, cause), new ScanResult.Unsettled(), null, nowNanos);
+                take(visit, new ScanResult.Unsettled(), null, nowNanos);
+            }
             case ScanResult.Large _ ->
                 throw new IllegalArgumentException("the large file has not been read yet: " + path);
             case ScanResult.Unsupported(String reason) -> listings.unsupported().put(path, reason);

@@ -180,7 +180,10 @@ public final class FolderScanner {
                 compareRemainingLinks(Item.of(recorded), null);
             }
             // The parent directory is missing, so compare the parent instead, which marks its children as missing.
-            return compare(path.parent(), cause, false);
+            ScanResult above = compare(path.parent(), cause, false);
+            return above instanceof ScanResult.Unsettled || above instanceof ScanResult.Large
+                    ? new ScanResult.BelowUnread(path.parent())
+                    : above;
         });
     }
 
