@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -64,6 +65,9 @@ final class StoredEntries extends ForwardingRaftServer {
     private final FullDiskGuard disk;
     private final SnapshotReceiver snapshots = new SnapshotReceiver();
     private volatile boolean isTruncating;
+
+    /// The number of unanswered heartbeats that may advance the commit index.
+    private final AtomicInteger committing = new AtomicInteger();
 
     StoredEntries(RaftServer server, ConfirmedEntries confirmed, EntrySenders senders, FullDiskGuard disk) {
         super(server);
@@ -169,7 +173,7 @@ final class StoredEntries extends ForwardingRaftServer {
             disk.prepareVote();
         }
         if (request.getEntriesCount() == 0) {
-            return server.appendEntriesAsync(isTruncating ? withoutCommit(request) : request);
+            return heartbeat(request);
         }
         enterTerm(request.getServerRequest(), request.getLeaderTerm());
         disk.requireRoomForEntries(request.getSerializedSize());
@@ -180,6 +184,21 @@ final class StoredEntries extends ForwardingRaftServer {
             }
             return CompletableFuture.supplyAsync(() -> onceStored(request, reply), WAITING);
         });
+    }
+
+    /// Counts the heartbeat before it reads `isTruncating`, so that no truncation can begin unnoticed.
+    private CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) throws IOException {
+        committing.incrementAndGet();
+        if (isTruncating) {
+            committing.decrementAndGet();
+            return server.appendEntriesAsync(withoutCommit(request));
+        }
+        try {
+            return server.appendEntriesAsync(request).whenComplete((_, _) -> committing.decrementAndGet());
+        } catch (IOException | RuntimeException refused) {
+            committing.decrementAndGet();
+            throw refused;
+        }
     }
 
     /// A replaced leader appends entries until it learns the new term, so it must learn it before its log is examined.
@@ -230,6 +249,9 @@ final class StoredEntries extends ForwardingRaftServer {
             AppendEntriesRequestProto request, Division division) throws IOException {
         isTruncating = true;
         try {
+            if (!Polling.every(POLL_PAUSE).atMost(WRITE_MAX).until(() -> committing.get() == 0)) {
+                throw new IOException("an earlier heartbeat was not answered within " + WRITE_MAX);
+            }
             Polling.every(POLL_PAUSE)
                     .atMost(WRITE_MAX)
                     .until(() -> division.getInfo().getLastAppliedIndex()

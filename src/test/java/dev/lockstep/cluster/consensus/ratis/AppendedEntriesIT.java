@@ -56,6 +56,9 @@ final class AppendedEntriesIT {
     /// before the thread writes anything.
     private static final String WRITER = "SegmentedRaftLogWorker.runWorker";
 
+    /// The code injection point at which a request enters Ratis, before Ratis takes its lock.
+    private static final String REQUEST = "RaftServerImpl.appendEntries";
+
     private static final String MD5_OF_NOTHING = "d41d8cd98f00b204e9800998ecf8427e";
 
     @TempDir
@@ -335,6 +338,50 @@ final class AppendedEntriesIT {
             assertThat(again.resultNow().getMatchIndex()).isEqualTo(3);
         } finally {
             mayTruncate.complete(null);
+        }
+    }
+
+    @Test
+    void heartbeatThatATruncationOvertakesCommitsNothing() throws IOException {
+        mayWrite.countDown();
+        assertThat(cluster.ended("the old entries", server.appendEntriesAsync(request(1, 4))))
+                .isCompleted();
+        AppendEntriesRequestProto heartbeat = request(2, 0).toBuilder()
+                .setPreviousLog(TermIndexProto.newBuilder().setTerm(2).setIndex(2))
+                .setLeaderCommit(2)
+                .build();
+        AppendEntriesRequestProto replacing = request(2, 0).toBuilder()
+                .setPreviousLog(TermIndexProto.newBuilder().setTerm(1).setIndex(1))
+                .addEntries(firstTwoFounders(2))
+                .build();
+        CompletableFuture<Void> mayBeat = new CompletableFuture<>();
+        CompletableFuture<Void> mayTruncate = new CompletableFuture<>();
+        CodeInjectionForTesting.put(REQUEST, (_, _, arguments) -> {
+            if (heartbeat.equals(arguments[1])) {
+                mayBeat.join();
+            }
+            return true;
+        });
+        try (var _ = new LogMessageHook(
+                "{}: Truncated log file {} to length {} and moved it to {}",
+                cluster.group().getUuid(),
+                _ -> mayTruncate.join())) {
+            FutureTask<?> beating =
+                    untilItWaits(() -> server.appendEntriesAsync(heartbeat).join());
+            FutureTask<?> truncating =
+                    untilItWaits(() -> server.appendEntriesAsync(replacing).join());
+
+            mayBeat.complete(null);
+            cluster.await("the heartbeat is answered", beating::isDone);
+
+            assertThat(follower.getRaftLog().getLastCommittedIndex()).isNegative();
+            mayTruncate.complete(null);
+            cluster.await("the entries are replaced", truncating::isDone);
+            assertThat(follower.getRaftConf().getCurrentPeers()).hasSize(2);
+        } finally {
+            mayBeat.complete(null);
+            mayTruncate.complete(null);
+            CodeInjectionForTesting.remove(REQUEST);
         }
     }
 
