@@ -35,9 +35,10 @@ final class ReadAheadTest {
                         .<Change>map(id -> new Change.Delete(id, Revision.NONE, path))
                         .toList());
 
-        assertThat(deleted)
-                .allMatch(id -> Keys.value(id).equals(records.get(Keys.entry(id)))
-                        && Keys.value(id).equals(records.get(Keys.latest(id))));
+        assertThat(deleted).allSatisfy(id -> {
+            assertThat(records.get(Keys.entry(id))).isEqualTo(Keys.value(id));
+            assertThat(records.get(Keys.latest(id))).isEqualTo(Keys.value(id));
+        });
         assertThat(counted.reads).isEqualTo(2);
         assertThat(ids)
                 .allSatisfy(id -> assertThat(records.get(Keys.entry(id)))
