@@ -1748,4 +1748,11 @@ final class FoundBySimulationTest {
         happens(753.084, new Happening.Deaf(1));
         assertHolds(new Setting(4502133, 3, 4000000, true, Long.MAX_VALUE, 200000000, true, true, false, true, false));
     }
+
+    @ParameterizedTest
+    @ValueSource(longs = {4603995, 4604763})
+    void treeThatIsDeletedJustAfterAnotherOneGetsAPlan(long seed) {
+        assertThat(Simulation.run(Soak.script(seed), snapshots, null).violations())
+                .isEmpty();
+    }
 }

@@ -171,6 +171,22 @@ final class ProposingRunsTest {
     }
 
     @Test
+    void smallDeletedTreeDoesNotWaitJustAfterALargeOne() throws IOException {
+        Files.writeString(Files.createDirectory(solo.folder.resolve("small")).resolve("file"), "text");
+        solo.replica().hint(new Hint.DirtySubtree(RelativePath.of("small")));
+        createTree(1000);
+        deleteTree();
+        solo.pass(Duration.ofMillis(500));
+        assertThat(solo.catalog.find(RelativePath.of("site"))).isEmpty();
+
+        DurableFiles.removeTree(solo.folder.resolve("small"));
+        hint("small", Hint.Cause.DELETED);
+        solo.pass(Duration.ofMillis(500));
+
+        assertThat(solo.catalog.find(RelativePath.of("small"))).isEmpty();
+    }
+
+    @Test
     void editAndMoveByAnotherNodeSurviveTheDeletionOfALargeTree() throws IOException {
         createTree(1000);
         CompletableFuture<Void> majority = solo.holdProposals();

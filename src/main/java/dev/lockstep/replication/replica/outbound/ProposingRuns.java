@@ -212,6 +212,8 @@ public final class ProposingRuns {
             boolean mustWait = isFull.getAsBoolean() || !areEventsDrained();
             return mustWait ? hasMoreDeletions() : proposeDeletedSlice(4 * smallMax, plain, nowNanos);
         }
+        // An earlier large deletion is over, so plans must not skip this one.
+        deletingUntilNanos = OptionalLong.empty();
         List<Step.ProposedChange> changes = deletions(deleted, plain);
         // A deletion is conditional if its directory is gone too. A plan puts such a small tree into one commit.
         if (changes.size() == deleted.size()
