@@ -79,18 +79,18 @@ final class GrowingFilesTest {
     }
 
     @Test
-    void longerFileThatIsCopiedOverTheOriginalIsNoAppend() throws Exception {
+    void appendWithABackdatedMtimeIsStillAnAppend() throws Exception {
         Files.writeString(file, "bob\n", StandardOpenOption.APPEND);
         solo.awaitSettled();
         assertThat(provenance().grownSince()).isPresent();
 
-        // This is what `cp -p` does.
-        Files.writeString(file, "ann\nbob\ncy\n");
+        // This is what `rsync --append --times` does.
+        Files.writeString(file, "cy\n", StandardOpenOption.APPEND);
         Files.setLastModifiedTime(file, FileTime.from(Instant.now().minusSeconds(3600)));
         solo.awaitSettled();
 
         assertThat(solo.entry("list").content()).isEqualTo(SoloFolder.file("ann\nbob\ncy\n"));
-        assertThat(provenance().grownSince()).isEmpty();
+        assertThat(provenance().grownSince()).isPresent();
     }
 
     @Test

@@ -511,14 +511,14 @@ public final class FolderScanner {
                 seeUnread(inode, diskName, stamp);
                 boolean isRewritten = record == null ? index.at(diskName) != null : !stamp.isLongerThan(record.stamp());
                 return new ScanResult.Large(
-                        earlier(inode, diskName, stamp),
+                        earlier(inode, diskName),
                         isRewritten,
                         Optional.of(stamp).filter(_ -> mayGrow));
             }
             read = reader.read(
                     new FileReader.Found(path, stamp, EditedBytes.UNUSED, mayGrow),
                     cause != Cause.WRITTEN && record != null,
-                    earlier(inode, diskName, stamp));
+                    earlier(inode, diskName));
         }
         if (read == null) {
             seeUnread(inode, diskName, stamp);
@@ -590,23 +590,14 @@ public final class FolderScanner {
                 record.kind()));
     }
 
-    /// Returns the earlier versions of the file that a new edit may continue.
-    private Set<Content> earlier(Inode inode, DiskName diskName, Stamp now) {
+    /// Returns the earlier versions of the file on which a new edit may be based.
+    private Set<Content> earlier(Inode inode, DiskName diskName) {
         Set<Content> earlier = new HashSet<>();
-        Optional<IndexRecord> base =
-                Optional.ofNullable(base(inode, diskName)).filter(record -> !isCopiedOver(record, now));
+        Optional<IndexRecord> base = Optional.ofNullable(base(inode, diskName));
         base.map(IndexRecord::content).ifPresent(earlier::add);
         base.flatMap(IndexRecord::intent).flatMap(IndexRecord.Intent::longer).ifPresent(earlier::add);
         undecided.content(inode).ifPresent(earlier::add);
         return earlier;
-    }
-
-    /// Returns whether the file's mtime is before its last recorded change. An append would have set a later one,
-    /// so a program such as `cp -p` has overwritten the file, even if it still begins with the old bytes.
-    private static boolean isCopiedOver(IndexRecord record, Stamp now) {
-        return record.isOrdinary()
-                && now.isSameInode(record.stamp())
-                && now.mtimeNanos() < record.stamp().ctimeNanos();
     }
 
     /// Returns the index record of the file. If the file has no record, returns the record of the file that
@@ -762,7 +753,6 @@ public final class FolderScanner {
     @Nullable
     StableRead readLarge(RelativePath path, ScanResult.Large file, LongFunction<EditedBytes> passed)
             throws IOException {
-
         Stamp now = root.stat(path);
         Stamp stamp = file.upTo()
                 .filter(before -> now != null && now.isLongerThan(before))
