@@ -101,8 +101,8 @@ final class QueuedChanges {
         return true;
     }
 
-    /// A change is *light* if it deletes one file of the folder or sets its attributes. It costs so little that the
-    /// round of messages for a proposal would weigh more than 256 of them.
+    /// A change is *light* if it deletes one file of the folder or sets its attributes. Such changes cost little
+    /// compared with the messages of a commit, so a proposal may hold more of them.
     private static boolean isLight(List<Step.ProposedChange> group) {
         for (Step.ProposedChange one : group) {
             if (one.agreed().size() != 1 || !(one.change() instanceof Change.SetAttributes || Lineup.isDeletion(one))) {
