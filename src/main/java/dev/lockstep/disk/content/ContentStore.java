@@ -446,6 +446,24 @@ public final class ContentStore {
                 || prefixes.has(digest);
     }
 
+    /// Returns whether the history has a file with this digest. That is where most old contents are, and the check is
+    /// much faster than [#isOnDisk].
+    public boolean isInHistory(Digest digest) throws IOException {
+        return files.findOld(digest) != null;
+    }
+
+    /// Reads a small content from the history. Returns empty if it is not there, or is damaged.
+    public Optional<Bytes> readOld(Content.File content) throws IOException {
+        FileHandle file = files.openOld(content.digest(), false);
+        if (file == null) {
+            return Optional.empty();
+        }
+        try (OpenContent open = new OpenFile(file, content.sizeBytes(), null)) {
+            return Optional.ofNullable(Io.orNull(() -> open.first(content.sizeBytes())))
+                    .filter(bytes -> Digest.of(bytes).equals(content.digest()));
+        }
+    }
+
     /// Opens the file content with this digest, wherever this node stores it.
     ///
     /// @return null if this node does not have the content, or if the content is damaged

@@ -61,20 +61,20 @@ public final class ContentPreparation {
         return edits.replicate(file, path, deadline) ? Prepared.nothing() : new Prepared.NotInTime();
     }
 
-    /// Fetches the small file contents that this node does not have, with many contents per request. Batching
+    /// Reads small file contents from the history, and fetches the others with many contents per request. Batching
     /// matters when a deleted directory is restored, because the node on which the files were deleted has none of
     /// their contents.
     ///
-    /// @return the contents that were received, keyed by digest. The caller has to use [#prepare] for all other
-    ///     files
+    /// @return the contents that were found, keyed by digest. The caller has to use [#prepare] for all other files
     public Map<Digest, Bytes> fetchSmall(List<Content.File> files) throws IOException, InterruptedException {
         Map<Digest, Bytes> found = new HashMap<>();
         Deque<Content.File> lacking = new ArrayDeque<>();
         try (var _ = edits.store().stay()) {
             for (Content.File file : files) {
-                if (file.sizeBytes() <= Limits.INLINE_BYTES_MAX
-                        && !edits.store().isOnDisk(file.digest())) {
-                    lacking.add(file);
+                if (file.sizeBytes() <= Limits.INLINE_BYTES_MAX) {
+                    edits.store()
+                            .readOld(file)
+                            .ifPresentOrElse(bytes -> found.put(file.digest(), bytes), () -> lacking.add(file));
                 }
             }
         }

@@ -324,12 +324,13 @@ public final class Redundancy {
                     || parts.store().files().verifyOld(file.digest())) {
                 return;
             }
-            boolean isUnreplaced =
-                    parts.store().inFolder().isRecorded(line.entry(), file) && !isCurrent(line.entry(), file);
-            if (!(isUnreplaced && parts.store().inFolder().holds(line.entry(), file))
-                    && !parts.store().hasOutsideHistory(file.digest())) {
+            // The slow search by digest usually fails, so it is left to `ask`, which needs it only if the other servers
+            // have too few copies.
+            boolean isRecorded = parts.store().inFolder().isRecorded(line.entry(), file);
+            boolean isHeld = isRecorded && parts.store().inFolder().holds(line.entry(), file);
+            if (!isHeld && !(isRecorded && parts.store().hasOutsideHistory(file.digest()))) {
                 addLacking(file, line, nowNanos);
-            } else if (isUnreplaced && unreplaced.size() < UNREPLACED_MAX) {
+            } else if (!isCurrent(line.entry(), file) && unreplaced.size() < UNREPLACED_MAX) {
                 unreplaced.put(line.entry(), line);
             }
         }
@@ -362,14 +363,20 @@ public final class Redundancy {
                     .isPresent();
         }
 
-        private void ask(List<Digest> due) {
+        private void ask(List<Digest> due) throws IOException {
             Holders holders = parts.search().holders(due, !due.stream().allMatch(shortfall::isNew));
             long nowNanos = parts.clock().getAsLong();
-            for (Digest content : due) {
-                if (holders.of(content).contains(parts.self())) {
-                    shortfall.settle(content);
-                } else {
-                    shortfall.answered(content, holders, damaged.contains(content), nowNanos);
+            try (var _ = parts.store().stay()) {
+                for (Digest content : due) {
+                    boolean isWanted = damaged.contains(content);
+                    boolean needsSearch =
+                            shortfall.isNew(content) && (isWanted || keepers.missing(holders.of(content)) > 0);
+                    if (holders.of(content).contains(parts.self())
+                            || (needsSearch && parts.store().hasOutsideHistory(content))) {
+                        shortfall.settle(content);
+                    } else {
+                        shortfall.answered(content, holders, isWanted, nowNanos);
+                    }
                 }
             }
         }

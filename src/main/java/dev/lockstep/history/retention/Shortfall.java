@@ -137,6 +137,10 @@ final class Shortfall {
     void answered(Digest content, Holders holders, boolean isWanted, long nowNanos) {
         Waiting one = Objects.requireNonNull(waiting.get(content));
         one.holders = holders.of(content);
+        if (keepers.missing(one.holders) <= 0 && !isWanted) {
+            settle(content);
+            return;
+        }
         one.hasFailed = false;
         int turn = one.isUnnoticed ? 0 : keepers.lacking(content, holders).indexOf(self);
         one.rank = isWanted ? Integer.MIN_VALUE : turn;
@@ -150,7 +154,7 @@ final class Shortfall {
         boolean mayReturn = one.attempts <= ATTEMPTS_MAX
                 && waiting.size() < SHORT_QUEUE
                 && keepers.servers().size() > 1;
-        if ((isGone && !mayReturn) || (keepers.missing(one.holders) <= 0 && !isWanted)) {
+        if (isGone && !mayReturn) {
             settle(content);
         }
     }

@@ -6,10 +6,8 @@ import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.cluster.catalog.Catalog;
-import dev.lockstep.disk.index.Codec;
 import dev.lockstep.disk.index.Cursor;
 import dev.lockstep.disk.index.SpillingSet;
-import dev.lockstep.disk.index.Workspace;
 import dev.lockstep.history.rewind.RewindRules.Next;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -60,12 +58,13 @@ final class Rewind {
     /// @param then the earlier tree
     /// @param planned the tree at the time when the rewind was planned
     /// @param entries the ids of the entries to rewind. The rewind removes the ids from this set as it proceeds
-    Rewind(Catalog.View then, Catalog.View planned, SpillingSet<EntryId> entries, Workspace.Scope scope) {
+    /// @param files further ids, of deleted files. These are not looked at until all other entries have their paths
+    Rewind(Catalog.View then, Catalog.View planned, SpillingSet<EntryId> entries, SpillingSet<EntryId> files) {
         this.then = then;
         this.planned = planned;
         this.atPlan = new Counterparts(then, planned);
         this.moving = entries;
-        this.filling = scope.set(Codec.ENTRY);
+        this.filling = files;
         this.pass = entries.cursor();
     }
 
@@ -171,7 +170,7 @@ final class Rewind {
             case Next.Done() -> settle(item);
             case Next.Stays(String reason) -> leave(item, now, reason);
             case Next.Waits(@Nullable EntryId blocker, String _) -> {
-                if (blocker == null && !isFilling && isDeletedFile(item)) {
+                if (blocker == null && !isFilling && isDeletedFile(item, then, planned)) {
                     // The directories come first, so there is no need to look at the file again for each level.
                     moving.remove(item);
                     filling.add(item);
@@ -195,7 +194,7 @@ final class Rewind {
         return Optional.empty();
     }
 
-    private boolean isDeletedFile(EntryId item) {
+    static boolean isDeletedFile(EntryId item, Catalog.View then, Catalog.View planned) {
         Entry earlier = then.entry(item);
         return earlier != null && earlier.content() instanceof Content.File && planned.entry(item) == null;
     }

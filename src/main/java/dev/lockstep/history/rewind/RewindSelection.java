@@ -73,12 +73,13 @@ final class RewindSelection {
         skipped = receiver;
     }
 
-    /// @param selected receives the ids of the entries to rewind
-    void select(Consumer<EntryId> selected, Needed needed) throws IOException {
+    /// @param selected receives the ids of the entries to rewind, apart from the deleted files
+    /// @param deletedFiles receives the ids of the files that were deleted and return
+    void select(Consumer<EntryId> selected, Consumer<EntryId> deletedFiles, Needed needed) throws IOException {
         for (Cursor<Map.Entry<EntryId, Revision>> changed = past.changed(); changed.hasNext(); ) {
             Map.Entry<EntryId, Revision> one = changed.next();
             if (one.getValue().logIndex() <= wish.now().orElse(Long.MAX_VALUE) && select(one.getKey(), needed)) {
-                selected.accept(one.getKey());
+                (Rewind.isDeletedFile(one.getKey(), then, planned) ? deletedFiles : selected).accept(one.getKey());
             }
         }
         past.disputed().forEachRemaining(id -> {

@@ -95,6 +95,9 @@ public final class Rewinder {
     /// Guarded by `running`.
     private final SpillingSet<EntryId> entries;
 
+    /// Like `entries`, for the deleted files.
+    private final SpillingSet<EntryId> files;
+
     private Optional<Wish> previewed = Optional.empty();
 
     public Rewinder(
@@ -106,6 +109,7 @@ public final class Rewinder {
             Workspace workspace) {
         this.workspace = workspace;
         this.entries = workspace.set(Codec.ENTRY, Workspace.SCOPE_MEMORY_MAX);
+        this.files = workspace.set(Codec.ENTRY, Workspace.SCOPE_MEMORY_MAX);
         this.catalog = catalog;
         this.readPoint = readPoint;
         this.search = search;
@@ -167,21 +171,30 @@ public final class Rewinder {
 
     /// @param page the files to list in the plan, or null for a few examples of each kind
     public RewindResult plan(Wish wish, RewindPlan.@Nullable Page page) throws IOException, InterruptedException {
-        return with(wish, (past, images, planned, now, scope) -> {
+        return with(wish, (past, images, planned, now) -> {
             RewindSelection selection = new RewindSelection(wish, page, past, images, planned, replica::isIgnored);
             LostContents lost = new LostContents(selection.count());
             previewed = Optional.empty();
-            entries.clear();
-            selection.select(entries::add, lost::add);
+            select(selection, lost::add);
             // Images can be pruned at any time, so the rewind chooses them again and reports its own choice.
             previewed = Optional.of(wish.plannedAt(now))
                     .filter(_ -> selection.count().images().isEmpty());
             lost.check();
-            if (entries.isEmpty() && !wish.path().isRoot() && isUnknown(wish.path(), past, planned)) {
+            if (selected() == 0 && !wish.path().isRoot() && isUnknown(wish.path(), past, planned)) {
                 return new RewindResult.Missing("no history was found for " + wish.path());
             }
             return new RewindResult.Planned(selection.count().plan(wish.to(), now, last(planned, wish.to())));
         });
+    }
+
+    private void select(RewindSelection selection, RewindSelection.Needed needed) throws IOException {
+        entries.clear();
+        files.clear();
+        selection.select(entries::add, files::add, needed);
+    }
+
+    private int selected() {
+        return Math.toIntExact(entries.size() + files.size());
     }
 
     private static boolean isUnknown(RelativePath path, CatalogAsOf past, Catalog.View planned) {
@@ -201,18 +214,17 @@ public final class Rewinder {
 
     /// Performs a rewind. Changes that other users make in the meantime are kept.
     public RewindResult make(Wish wish, String person, Progress progress) throws IOException, InterruptedException {
-        return with(wish, (past, images, planned, now, scope) -> {
+        return with(wish, (past, images, planned, now) -> {
             RewindSelection selection = new RewindSelection(wish, null, past, images, planned, replica::isIgnored);
             boolean isSelected = wish.only() == null && previewed.equals(Optional.of(wish));
             previewed = Optional.empty();
-            Rewind rewind = new Rewind(isSelected ? past.view() : images.view(), planned, entries, scope);
+            Rewind rewind = new Rewind(isSelected ? past.view() : images.view(), planned, entries, files);
             if (wish.only() != null) {
                 // No preview has shown the skipped files, so the result lists them.
                 selection.reportSkippedTo(rewind::skip);
             }
             if (!isSelected) {
-                entries.clear();
-                selection.select(entries::add, (_, _, _) -> {});
+                select(selection, (_, _, _) -> {});
             }
             log.atInfo()
                     .addKeyValue("path", wish.path().isRoot() ? "/" : wish.path())
@@ -220,7 +232,7 @@ public final class Rewinder {
                     .addKeyValue("undo", now)
                     .addKeyValue("by", person)
                     .log("a rewind has started");
-            return new Run(rewind, Math.toIntExact(entries.size()) + rewind.leftCount(), person, progress)
+            return new Run(rewind, selected() + rewind.leftCount(), person, progress)
                     .make(now, selection.count().images());
         });
     }
@@ -228,7 +240,7 @@ public final class Rewinder {
     /// An operation that needs both the earlier tree and the tree as it was when the rewind was planned.
     @FunctionalInterface
     private interface Work {
-        RewindResult with(CatalogAsOf past, ImageChoice images, Catalog.View planned, long now, Workspace.Scope scope)
+        RewindResult with(CatalogAsOf past, ImageChoice images, Catalog.View planned, long now)
                 throws IOException, InterruptedException;
     }
 
@@ -281,7 +293,7 @@ public final class Rewinder {
             CatalogAsOf past = wish.past(view, scope);
             RelativePath top = wish.only() == null ? wish.path() : RelativePath.ROOT;
             ImageChoice images = new ImageChoice(view, past, top, ImageChoice.Available.in(search));
-            return work.with(past, images, planned, now, scope);
+            return work.with(past, images, planned, now);
         }
     }
 
@@ -293,26 +305,26 @@ public final class Rewinder {
         private static final int ASKED_MAX = 1_000;
 
         private final RewindPlan.Count count;
-        private final List<Needed> needed = new ArrayList<>();
+        private final List<Sought> needed = new ArrayList<>();
 
-        private record Needed(Fate kind, Content.File content, RelativePath path) {}
+        private record Sought(Fate kind, Content.File content, RelativePath path) {}
 
         private LostContents(RewindPlan.Count count) {
             this.count = count;
         }
 
         private void add(Fate kind, Content.File content, RelativePath path) throws IOException {
-            needed.add(new Needed(kind, content, path));
+            needed.add(new Sought(kind, content, path));
             if (needed.size() >= ASKED_MAX) {
                 check();
             }
         }
 
         private void check() throws IOException {
-            List<Needed> elsewhere = new ArrayList<>();
+            List<Sought> elsewhere = new ArrayList<>();
             try (var _ = store.stay()) {
-                for (Needed one : needed) {
-                    if (!store.isOnDisk(one.content().digest())) {
+                for (Sought one : needed) {
+                    if (!store.isInHistory(one.content().digest())) {
                         elsewhere.add(one);
                     }
                 }
@@ -323,7 +335,7 @@ public final class Rewinder {
             }
             Holders holders = search.holders(
                     elsewhere.stream().map(one -> one.content().digest()).toList(), false);
-            for (Needed one : elsewhere) {
+            for (Sought one : elsewhere) {
                 Digest digest = one.content().digest();
                 if (holders.of(digest).isEmpty() && !store.has(digest)) {
                     count.lose(one.kind(), one.path().toString());

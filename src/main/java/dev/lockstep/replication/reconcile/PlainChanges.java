@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// attributes, and nothing else is pending for that entry, its name or the directories above it. [Reconciler] would
 /// plan a single step for such a change, so that step can run without a plan.
 ///
-/// An instance remembers what it has found out about directories. It is valid until the next scan or plan. The
-/// folder must not be changed between two calls with the same view of the catalog.
+/// An instance remembers what it has found out about directories. It is valid until the next scan or plan. Apart
+/// from creations, the folder must not be changed between two calls with the same view of the catalog.
 public final class PlainChanges {
     /// A deletion of up to this many entries fits into one proposal. A plan proposes such a tree as a whole.
     public static final int SMALL_DELETION_MAX = 4 * Proposal.GROUP_MAX;

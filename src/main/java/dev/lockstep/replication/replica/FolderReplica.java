@@ -38,6 +38,7 @@ import dev.lockstep.replication.replica.core.StepRetries;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.database.SqliteDatabases;
 import dev.lockstep.replication.replica.inbound.BacklogWindow;
+import dev.lockstep.replication.replica.inbound.CatchUpRuns;
 import dev.lockstep.replication.replica.inbound.CommitIntake;
 import dev.lockstep.replication.replica.inbound.Fetches;
 import dev.lockstep.replication.replica.inbound.LocalEdits;
@@ -94,6 +95,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -271,6 +273,7 @@ public final class FolderReplica implements AutoCloseable {
                 recovery,
                 hasRuns,
                 clock);
+        BooleanSupplier areRunsAllowed = () -> hasRuns && recovery.isDone();
         return List.of(
                 // OwnerSwitch corrects the owners of new files that are already scanned, so it has to run before
                 // those files are proposed.
@@ -286,16 +289,12 @@ public final class FolderReplica implements AutoCloseable {
                 // The next two parts can request a reconciliation plan, so they run before Planning.
                 proposing.older(),
                 gate,
+                // A catch-up takes its plain entries before a plan would compare them.
+                new CatchUpRuns(trees, planning::folder, placing.steps(), areRunsAllowed, clock),
                 // Planning writes committed changes to the folder, and queues local changes to be proposed.
                 planning,
                 // Runs follow the plan, so that a save does not wait for a slice of bulk work.
-                new PlacingRuns(
-                        trees,
-                        planning::folder,
-                        placing.steps(),
-                        proposing.intake(),
-                        () -> hasRuns && recovery.isDone(),
-                        clock),
+                new PlacingRuns(trees, planning::folder, placing.steps(), proposing.intake(), areRunsAllowed, clock),
                 // Planning has changed the backlog of out-of-sync entries. BacklogWindow can now load more of
                 // those entries into memory, or move excess entries to disk.
                 window,

@@ -16,7 +16,6 @@ import dev.lockstep.disk.content.ContentStore;
 import dev.lockstep.disk.content.chunks.Chunk;
 import dev.lockstep.disk.content.read.OpenContent;
 import dev.lockstep.disk.content.space.WriteRefused;
-import dev.lockstep.disk.index.IndexRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -41,6 +40,7 @@ final class ContentCalls {
     private static final Duration STAGE_WAIT = Duration.ofSeconds(2);
 
     private final ContentStore store;
+    private final ContentGroups groups;
     private final SendPermits permits;
     private final NetworkLinks lines;
 
@@ -61,6 +61,7 @@ final class ContentCalls {
             Predicate<Digest> isClaimed) {
         this.isClaimed = isClaimed;
         this.store = store;
+        this.groups = new ContentGroups(store);
         this.permits = permits;
         this.lines = lines;
         this.downloads = downloads;
@@ -78,7 +79,7 @@ final class ContentCalls {
             case Transfer.OPEN -> serveOpen(Messages.decode(Wire.OpenQuestion.parser(), request));
             case Transfer.STREAMS -> TAKES_BATCHES;
             case SendPermits.TURN -> permits.grant(new Digest(request));
-            case Transfer.TOGETHER -> limited(serveTogether(Messages.decode(Wire.Has.parser(), request)), isFar);
+            case Transfer.TOGETHER -> limited(groups.serve(Messages.decode(Wire.Has.parser(), request)), isFar);
             default -> throw CodedException.unknownCall(method);
         };
     }
@@ -168,31 +169,6 @@ final class ContentCalls {
         try (var _ = store.stay()) {
             for (ByteString digest : asked.getDigestsList()) {
                 answer.addIsHere(question.isSo(new Digest(Messages.copy(digest))));
-            }
-        }
-        return Messages.encode(answer.build());
-    }
-
-    private Bytes serveTogether(Wire.Has asked) throws IOException {
-        Wire.Together.Builder answer = Wire.Together.newBuilder();
-        // Keep the current directory open, because most files of one request are in the same directory.
-        try (var _ = store.stay()) {
-            Map<Digest, IndexRecord> records = store.inFolder()
-                    .recorded(asked.getEntriesList().stream()
-                            .limit(PeerContents.TOGETHER_MAX)
-                            .map(EntryId::new)
-                            .toList());
-            long bytes = 0;
-            for (ByteString field : asked.getDigestsList()) {
-                Digest digest = new Digest(Messages.copy(field));
-                IndexRecord record = records.get(digest);
-                OpenContent placed = record == null ? null : store.inFolder().openHeld(record);
-                try (OpenContent content = placed == null ? store.open(digest, ContentCheck.STORED_FILES) : placed) {
-                    bytes += content == null ? 0 : content.sizeBytes();
-                    if (content != null && bytes <= PeerContents.TOGETHER_BYTES_MAX) {
-                        answer.addContents(Messages.share(content.first(content.sizeBytes())));
-                    }
-                }
             }
         }
         return Messages.encode(answer.build());

@@ -76,7 +76,7 @@ final class ContentStreams {
                 .log("cannot stream a large file; fetching it with individual requests instead");
     }
 
-    /// Sends the ranges that a peer requests, or receives batches.
+    /// Sends the ranges or the groups that a peer requests, or receives batches.
     ///
     /// @throws IOException when the peer closes the stream, or the content cannot be read on this node
     void serve(Stream stream) throws IOException {
@@ -87,6 +87,10 @@ final class ContentStreams {
             return;
         }
         Digest wanted = new Digest(Bytes.wrap(digest.array()));
+        if (wanted.equals(GroupStreams.HEADER)) {
+            new ContentGroups(store).serve(stream);
+            return;
+        }
         permits.begin(wanted);
         try (OpenContent content = ContentCalls.openRequested(store, wanted);
                 Arena memory = Arena.ofConfined()) {

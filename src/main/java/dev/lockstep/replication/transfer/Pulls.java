@@ -1,6 +1,5 @@
 package dev.lockstep.replication.transfer;
 
-import com.google.protobuf.ByteString;
 import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
@@ -19,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -45,19 +45,24 @@ final class Pulls {
 
     private static final int LARGE_RANGES_MAX = 2 * WINDOW_RANGES;
 
+    /// A smaller group of contents does not pay for opening a stream.
+    private static final int STREAMED_GROUP_BYTES_MIN = 64 << 10;
+
     private final PeerLink link;
     private final NetworkLinks lines;
     private final ContentStreams streams;
+    private final GroupStreams groups;
     private final LongSupplier clock;
     private final Semaphore ranges = new Semaphore(RANGES_MAX, true);
     private final Semaphore largeRanges = new Semaphore(LARGE_RANGES_MAX, true);
     private final Map<NodeId, FetchQueue> queues = new ConcurrentHashMap<>();
     private final AtomicLong receivedBytes = new AtomicLong();
 
-    Pulls(PeerLink link, NetworkLinks lines, ContentStreams streams, LongSupplier clock) {
+    Pulls(PeerLink link, NetworkLinks lines, ContentStreams streams, GroupStreams groups, LongSupplier clock) {
         this.link = link;
         this.lines = lines;
         this.streams = streams;
+        this.groups = groups;
         this.clock = clock;
     }
 
@@ -196,9 +201,21 @@ final class Pulls {
 
     private RangeSource nearCarrier(Range range) {
         RangeSource byCalls = (offset, length) -> new Called(fetch(range, offset, length), () -> {});
-        return range.to() - range.from() > Transfer.LARGE_BYTES
-                ? streams.open(range.source(), range.content().digest(), byCalls)
-                : byCalls;
+        if (range.to() - range.from() > Transfer.LARGE_BYTES) {
+            return streams.open(range.source(), range.content().digest(), byCalls);
+        }
+        return (offset, length) -> length == range.content().sizeBytes() && groups.isOpenTo(range.source())
+                ? () -> takeAsGroup(range, byCalls)
+                : byCalls.ask(offset, length);
+    }
+
+    /// Fetches a whole content as a group of one. If that fails, a call can report the reason.
+    private ByteBuffer takeAsGroup(Range whole, RangeSource byCalls) throws IOException {
+        List<Bytes> sent = groups.fetch(whole.source(), request(List.of(whole.content()), Map.of()))
+                .orElse(List.of());
+        return sent.isEmpty()
+                ? byCalls.ask(0, Math.toIntExact(whole.content().sizeBytes())).take()
+                : sent.getFirst().buffer();
     }
 
     private CompletableFuture<Bytes> fetch(Range range, long offset, int length) {
@@ -265,7 +282,11 @@ final class Pulls {
             throws IOException {
         NetworkLink line = lines.to(source);
         if (!line.isFar()) {
-            take(together(source, contents, entries), found);
+            Bytes request = request(contents, entries);
+            boolean isLarge =
+                    contents.stream().mapToLong(Content.File::sizeBytes).sum() >= STREAMED_GROUP_BYTES_MIN;
+            Optional<List<Bytes>> streamed = isLarge ? groups.fetch(source, request) : Optional.empty();
+            take(streamed.isPresent() ? streamed.get() : await(together(source, request)), found);
             return;
         }
         Deque<FetchQueue.Ticket> open = new ArrayDeque<>();
@@ -275,11 +296,11 @@ final class Pulls {
                 while (to < contents.size() && bytes < line.contents().partBytes()) {
                     bytes += Math.toIntExact(contents.get(to++).sizeBytes());
                 }
-                List<Content.File> some = contents.subList(from, to);
-                open.addLast(queue(source).add(queue(source).rank(0), bytes, () -> together(source, some, entries)));
+                Bytes request = request(contents.subList(from, to), entries);
+                open.addLast(queue(source).add(queue(source).rank(0), bytes, () -> together(source, request)));
             }
             while (!open.isEmpty()) {
-                take(open.getFirst().answer(), found);
+                take(await(open.getFirst().answer()), found);
                 open.removeFirst().close();
             }
         } finally {
@@ -287,16 +308,22 @@ final class Pulls {
         }
     }
 
-    private CompletableFuture<Bytes> together(
-            NodeId source, List<Content.File> contents, Map<Digest, EntryId> entries) {
-        List<Digest> digests = contents.stream().map(Content.File::digest).toList();
-        return link.call(source, Transfer.TOGETHER, Transfer.some(digests, entries), ASK_TIMEOUT);
+    private static Bytes request(List<Content.File> contents, Map<Digest, EntryId> entries) {
+        return Transfer.some(contents.stream().map(Content.File::digest).toList(), entries);
     }
 
-    private void take(CompletableFuture<Bytes> answer, Map<Digest, Bytes> found) throws IOException {
-        for (ByteString content :
-                Messages.decode(Wire.Together.parser(), Transfer.await(answer)).getContentsList()) {
-            Bytes bytes = Messages.copy(content);
+    private CompletableFuture<Bytes> together(NodeId source, Bytes request) {
+        return link.call(source, Transfer.TOGETHER, request, ASK_TIMEOUT);
+    }
+
+    private static List<Bytes> await(CompletableFuture<Bytes> answer) throws IOException {
+        return Messages.decode(Wire.Together.parser(), Transfer.await(answer)).getContentsList().stream()
+                .map(Messages::copy)
+                .toList();
+    }
+
+    private void take(List<Bytes> contents, Map<Digest, Bytes> found) {
+        for (Bytes bytes : contents) {
             found.put(Digest.of(bytes), bytes);
             receivedBytes.addAndGet(bytes.size());
         }

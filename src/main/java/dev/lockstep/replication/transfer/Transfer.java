@@ -65,6 +65,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
     private final PeerLink link;
     private final ContentStore store;
     private final ContentStreams streams;
+    private final GroupStreams groups;
     private final BatchSender batchSender;
     private final QuorumWrites quorumWrites;
     private final Downloads downloads;
@@ -131,10 +132,11 @@ public final class Transfer implements PeerContents, AutoCloseable {
         Map<Digest, CompletableFuture<Void>> underWay = new ConcurrentHashMap<>();
         SendPermits permits = new SendPermits(link, threads.clock());
         this.streams = new ContentStreams(opener, store, new BatchReceiver(store, underWay), permits);
+        this.groups = new GroupStreams(opener, threads);
         this.batchSender = new BatchSender(opener, store, BatchSender.SILENCE_MAX, threads);
         SourceChoice sources =
                 new SourceChoice(self, voters, reach.witness(), () -> readers.get(), link, lines, permits);
-        this.pulls = new Pulls(link, lines, streams, threads.clock());
+        this.pulls = new Pulls(link, lines, streams, groups, threads.clock());
         this.downloads = new Downloads(reach, store, sources, pulls, threads.workers(), underWay);
         QuorumWrites.Batches batches = streamLink.isPresent()
                 ? batchSender::send
@@ -309,6 +311,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
     @Override
     public void close() {
         batchSender.close();
+        groups.close();
         stop.run();
     }
 }

@@ -11,7 +11,8 @@
 /// | size | direction | method | classes |
 /// |---|---|---|---|
 /// | up to 8 MiB | sent to a near peer | many in one batch, over a stream | [BatchSender], [BatchReceiver] |
-/// | up to 1 MiB in total | fetched | many in one call, `content.together` | [Pulls] |
+/// | up to 1 MiB in total | fetched | many in one request, over a stream from a near peer | [GroupStreams],
+/// [ContentGroups] |
 /// | over 8 MiB | fetched from a near peer | in ranges, over a dedicated stream | [ContentStreams] |
 /// | any | fetched | in ranges, with one `content.fetch` call for each | [Pulls], [ContentCalls] |
 ///

@@ -3,6 +3,7 @@ package dev.lockstep.disk.content;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.base.model.Bytes;
+import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Digest;
 import dev.lockstep.disk.folder.FolderRoot;
 import dev.lockstep.disk.folder.metadata.Kind;
@@ -45,6 +46,19 @@ final class StoredFilesTest {
         Digest digest = Digest.of(Bytes.wrap(content));
         Files.write(directory.resolve("state/history/" + digest), content);
         return digest;
+    }
+
+    @Test
+    void damagedOldContentIsNotRead() throws IOException {
+        try (StoreFixture scene = new StoreFixture(directory, root -> root)) {
+            Bytes text = Bytes.utf8("an old version");
+            Content.File old = new Content.File(keep(text.unsafeArray()), text.size());
+            assertThat(scene.store.readOld(old)).contains(text);
+
+            Files.writeString(directory.resolve("state/history/" + old.digest()), "an odd version");
+
+            assertThat(scene.store.readOld(old)).isEmpty();
+        }
     }
 
     @Test

@@ -61,7 +61,7 @@ final class RewindCostTest {
                             new ImageChoice(view, past, wish.path(), Set::copyOf),
                             view,
                             (_, _) -> false)
-                    .select(selected::add, (_, _, _) -> {});
+                    .select(selected::add, selected::add, (_, _, _) -> {});
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }

@@ -80,7 +80,7 @@ final class RewindSelectionTest {
         RewindSelection selection = new RewindSelection(
                 wish, null, past, new ImageChoice(view, past, wish.path(), Set::copyOf), view, (_, _) -> false);
         try {
-            selection.select(selected::add, (_, _, _) -> {});
+            selection.select(selected::add, selected::add, (_, _, _) -> {});
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }

@@ -106,8 +106,12 @@ final class RewindTest {
                 CatalogAsOf past = planned.before(to, node, MemoryIndexStore.scope());
                 Workspace.Scope scope = MemoryIndexStore.scope();
                 SpillingSet<EntryId> entries = scope.set(Codec.ENTRY);
-                past.changed().forEachRemaining(one -> entries.add(one.getKey()));
-                Rewind rewind = new Rewind(past.view(), planned, entries, scope);
+                SpillingSet<EntryId> files = scope.set(Codec.ENTRY);
+                past.changed()
+                        .forEachRemaining(
+                                one -> (Rewind.isDeletedFile(one.getKey(), past.view(), planned) ? files : entries)
+                                        .add(one.getKey()));
+                Rewind rewind = new Rewind(past.view(), planned, entries, files);
                 int steps = 0;
                 while (true) {
                     List<Rewind.Reversal> next = catalog.walk(now -> rewind.next(now, 1 + random.nextInt(20)));

@@ -159,6 +159,17 @@ final class ProposingRunsTest {
     }
 
     @Test
+    void saveBesideALargeDeletionLeavesItsFilesToRuns() throws IOException {
+        createTree(3000);
+        save("edited", "saved first");
+        deleteTree();
+
+        assertThat(plannedChanges()).as("the directories").isLessThan(300);
+        assertThat(solo.catalog.find(RelativePath.of("site"))).isEmpty();
+        assertThat(solo.entry("edited").content()).isEqualTo(SoloFolder.file("saved first"));
+    }
+
+    @Test
     void smallDeletedTreeIsOneProposal() throws IOException {
         createTree(40);
         int proposals = solo.proposals();

@@ -12,6 +12,7 @@ import dev.lockstep.replication.replica.core.OutgoingChanges;
 import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.core.TurnTaker;
 import dev.lockstep.replication.replica.inbound.BacklogWindow;
+import dev.lockstep.replication.replica.inbound.CatchUpRuns;
 import dev.lockstep.replication.replica.inbound.PlacingRuns;
 import dev.lockstep.replication.replica.inbound.Steps;
 import dev.lockstep.replication.replica.outbound.OpenProposals;
@@ -117,7 +118,8 @@ public final class ReplicaInvariants {
         for (EntryId id : incoming.window()) {
             RemoteChange state = incoming.stateOf(id).orElseThrow();
             boolean isWoken = switch (state) {
-                case RemoteChange.Suspended.DOWNLOADING -> part(Steps.class).isFetching();
+                case RemoteChange.Suspended.DOWNLOADING ->
+                    part(Steps.class).isFetching() || hasTimer(CatchUpRuns.class);
                 case RemoteChange.Suspended.QUEUED ->
                     (backlog.isPlanDue() || part(Steps.class).isFetching() || hasTimer(PlacingRuns.class))
                             && backlog.queue().size() > 0;

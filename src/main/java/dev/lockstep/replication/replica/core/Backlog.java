@@ -94,7 +94,7 @@ public final class Backlog {
 
     /// Adds the entries that a commit has changed.
     public void committed(Applied commit) {
-        incoming.committed(commit, isComplete(), clock.getAsLong());
+        incoming.committed(commit, isComplete(), id -> index.main(id) == null, clock.getAsLong());
         committedChanges += commit.touched().size();
     }
 

@@ -66,7 +66,8 @@ public final class IncomingChanges {
     // --- transitions ---
 
     /// @param isComplete see [Backlog#isComplete]
-    void committed(Applied commit, boolean isComplete, long nowNanos) {
+    /// @param isLacking whether the folder has no file for an entry
+    void committed(Applied commit, boolean isComplete, Predicate<EntryId> isLacking, long nowNanos) {
         Since now = new Since(commit.logIndex(), nowNanos, commit.operation().map(OperationId::node));
         Map<EntryId, Revision> deletions = CommitPositions.deletions(commit);
         for (EntryId id : commit.touched()) {
@@ -80,8 +81,18 @@ public final class IncomingChanges {
                     before == null ? null : before.range,
                     isComplete && before == null && !wasDeferred);
             entry.isCompared = false;
-            entry.since = wasDeferred || entry.since != null ? entry.since : now;
+            // The running comparison would have found such an entry, if the commit had not come first.
+            boolean wasMissed = !isComplete && before == null && keepsContentAndName(id, commit) && isLacking.test(id);
+            entry.hasMissedCommits |= wasMissed;
+            entry.since = wasDeferred || wasMissed || entry.since != null ? entry.since : now;
         }
+    }
+
+    private static boolean keepsContentAndName(EntryId id, Applied commit) {
+        Entry entry = commit.entries().get(id);
+        return entry != null
+                && entry.revision().logIndex() < commit.logIndex()
+                && !commit.moved().contains(id);
     }
 
     /// The entry may differ from the folder for another reason than a commit.
@@ -124,7 +135,7 @@ public final class IncomingChanges {
     }
 
     /// Returns false if the entry was not suspended for this reason.
-    boolean resume(EntryId id, Suspended reason) {
+    public boolean resume(EntryId id, Suspended reason) {
         boolean isSuspended = is(id, reason);
         if (isSuspended) {
             set(record(id), READY);
@@ -317,6 +328,24 @@ public final class IncomingChanges {
     /// full comparison with the catalog has found, if the backlog is too large for memory. Without this exception,
     /// every later commit would have to wait for that whole backlog.
     public boolean isInOrder(EntryId id) {
-        return since(id) != null || !(hasOverflowed || size() > windowMax);
+        return since(id) != null || !isOverflowing();
+    }
+
+    private boolean isOverflowing() {
+        return hasOverflowed || size() > windowMax;
+    }
+
+    /// Returns the entries that are ready and not [in order][#isInOrder], and that no plan has compared since they
+    /// became ready.
+    public List<EntryId> uncomparedOutOfOrder() {
+        List<EntryId> found = new ArrayList<>();
+        if (isOverflowing()) {
+            window.forEach((id, entry) -> {
+                if (entry.state instanceof RemoteChange.Ready && !entry.isCompared && entry.since == null) {
+                    found.add(id);
+                }
+            });
+        }
+        return found;
     }
 }

@@ -23,7 +23,7 @@ public sealed interface RemoteChange
 
     /// Plans skip the entry.
     enum Suspended implements RemoteChange {
-        /// The content is being downloaded, and no other file waits for it.
+        /// The content is being downloaded or waits for the next turn of a catch-up, and no other file waits for it.
         DOWNLOADING,
         /// The entry waits for its turn in the [PlacingQueue].
         QUEUED

@@ -111,7 +111,7 @@ public final class BacklogWindow implements TurnTaker {
             progressNanos = nowNanos;
         } else if (backlog.queue().size() > 0) {
             checkedNanos = nowNanos;
-        } else if (isPlanned || nowNanos - checkedNanos >= CHECK_EVERY_NANOS) {
+        } else if (isPlanned || hasRunLow() || nowNanos - checkedNanos >= CHECK_EVERY_NANOS) {
             checkedNanos = nowNanos;
             if (!backlog.loadIfAllFit()
                     && backlog.isComplete()
@@ -119,6 +119,11 @@ public final class BacklogWindow implements TurnTaker {
                 advance(nowNanos);
             }
         }
+    }
+
+    /// Returns whether runs have written most of the window.
+    private boolean hasRunLow() {
+        return steps.done() != stepsDone && size() <= entriesMax / 4;
     }
 
     @Override

@@ -44,6 +44,10 @@ public final class Fetches {
     /// The maximum total size of the small files that are being downloaded, or have arrived and wait to be
     /// written.
     private static final int SMALL_BYTES_MAX = HeapBudget.DOWNLOADS.bytes();
+
+    /// A smaller file counts with this size, so that one turn can write all files that have arrived.
+    private static final int WEIGHT_BYTES_MIN = 4096;
+
     private static final String NOBODY =
             "no server has the content of this file; save it again, restore an older version, or delete it";
     private static final Logger log = LoggerFactory.getLogger(Fetches.class);
@@ -180,22 +184,25 @@ public final class Fetches {
     private void request() {
         while (!small.isEmpty() && requestedBytes + arrivedBytes < SMALL_BYTES_MAX) {
             List<Content.File> group = PeerContents.takeGroup(small);
+            group.removeIf(this::dropIfUnwanted);
             if (!hasFreeSpace()) {
                 // A separate download prunes old versions, and respects the space that is reserved for the log.
                 group.removeIf(one -> one.sizeBytes() > SmallContents.EACH_BYTES_MAX && alone.add(one));
             }
-            requestedBytes += group.stream().mapToLong(Content.File::sizeBytes).sum();
+            if (group.isEmpty()) {
+                continue;
+            }
+            requestedBytes += group.stream().mapToLong(Fetches::weight).sum();
             var _ = peers.fetchTogether(group, entriesOf(group))
                     .whenComplete((found, _) ->
                             background.loop().execute(() -> take(group, found == null ? Map.of() : found)));
         }
         while (aloneInFlight < ALONE_MAX && !alone.isEmpty()) {
             Content.File content = alone.removeFirst();
-            Wanted wanted = Objects.requireNonNull(waiting.get(content));
-            if (wanted.keys().stream().noneMatch(retries::isWaiting)) {
-                waiting.remove(content);
+            if (dropIfUnwanted(content)) {
                 continue;
             }
+            Wanted wanted = Objects.requireNonNull(waiting.get(content));
             aloneInFlight++;
             var _ = peers.fetch(content, Optional.of(wanted.path()))
                     .whenComplete((_, failure) -> background.loop().execute(() -> {
@@ -206,6 +213,20 @@ public final class Fetches {
                         request();
                     }));
         }
+    }
+
+    /// Forgets a queued content if its steps are gone, for example because their entries have been deferred.
+    private boolean dropIfUnwanted(Content.File content) {
+        boolean isUnwanted =
+                Objects.requireNonNull(waiting.get(content)).keys().stream().noneMatch(retries::isWaiting);
+        if (isUnwanted) {
+            waiting.remove(content);
+        }
+        return isUnwanted;
+    }
+
+    private static long weight(Content.File content) {
+        return Math.max(WEIGHT_BYTES_MIN, content.sizeBytes());
     }
 
     private Map<Digest, EntryId> entriesOf(List<Content.File> group) {
@@ -229,7 +250,7 @@ public final class Fetches {
 
     private void take(List<Content.File> group, Map<Digest, Bytes> found) {
         for (Content.File content : group) {
-            requestedBytes -= content.sizeBytes();
+            requestedBytes -= weight(content);
             Bytes bytes = found.get(content.digest());
             if (bytes == null) {
                 // The batch download did not deliver this file content. A separate download may find it on
@@ -240,7 +261,7 @@ public final class Fetches {
                 // content under the next log index, so that it is not evicted from memory when that
                 // checkpoint ends.
                 contents.inline().add(content.digest(), bytes, handledIndex + 1);
-                arrivedBytes += content.sizeBytes();
+                arrivedBytes += weight(content);
                 ended(content, true);
             }
         }

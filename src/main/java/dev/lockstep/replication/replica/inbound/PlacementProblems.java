@@ -6,6 +6,7 @@ import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.Limits;
 import dev.lockstep.base.model.Problem;
 import dev.lockstep.replication.replica.core.FolderTrees;
+import dev.lockstep.replication.replica.core.RemoteChange;
 import dev.lockstep.replication.replica.core.RetryKey;
 import dev.lockstep.replication.replica.core.StepRetries;
 import java.util.Comparator;
@@ -45,6 +46,10 @@ public final class PlacementProblems {
     /// Returns whether the entry is likely to be written to the folder soon. An error that has lasted less than
     /// 500 ms is ignored.
     boolean isUnderWay(EntryId id) {
+        if (trees.incoming().is(id, RemoteChange.Suspended.DOWNLOADING) && !retries.isWaiting(RetryKey.of(id))) {
+            // The entry waits for the next turn of CatchUpRuns.
+            return true;
+        }
         return (!order.isBlocked(id) || retries.isExplained(RetryKey.of(id)))
                 && RetryKey.all(id, trees.index())
                         .anyMatch(key -> retries.isWaiting(key)

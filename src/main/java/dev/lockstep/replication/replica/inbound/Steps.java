@@ -474,6 +474,10 @@ public final class Steps implements TurnTaker, Reconciler.Placement {
         return placer;
     }
 
+    NeededContents needed() {
+        return needed;
+    }
+
     PlacingOrder order() {
         return order;
     }

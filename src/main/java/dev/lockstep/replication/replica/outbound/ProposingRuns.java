@@ -7,6 +7,7 @@ import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.IndexRecord;
 import dev.lockstep.disk.index.Inode;
 import dev.lockstep.replication.order.Completion;
+import dev.lockstep.replication.order.HoldReason;
 import dev.lockstep.replication.order.OrderRules;
 import dev.lockstep.replication.order.PendingChange;
 import dev.lockstep.replication.order.PendingChange.ChangeKind;
@@ -31,10 +32,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,9 +48,6 @@ import org.jspecify.annotations.Nullable;
 /// once no other change is waiting, also those of a large deleted tree. That order is stricter than the ordering rules,
 /// so they are not asked. Everything else is left to the next plan.
 public final class ProposingRuns {
-    /// If runs have proposed no file of a large deletion for this long, plans propose the rest.
-    private static final long DELETING_NANOS = 2_000_000_000;
-
     private final FolderTrees trees;
     private final Observation observation;
     private final OutgoingChanges outgoing;
@@ -61,7 +59,7 @@ public final class ProposingRuns {
     private final Consumer<Step.Rebase> rebase;
     private final BooleanSupplier isFull;
     private final DeletedTreeWalk walk;
-    private OptionalLong deletingUntilNanos = OptionalLong.empty();
+    private final DeletionPatience patience = new DeletionPatience();
 
     /// The flush of the inotify queue that follows the scans up to [Observation#changes] `drainedChanges`.
     private long drain;
@@ -99,6 +97,7 @@ public final class ProposingRuns {
     /// @return whether bulk work is waiting for a copy, a directory, events, its scan or outcomes, and no
     ///     other file could pass it. A plan would then only hold the files back
     public boolean advance(long nowNanos) {
+        patience.setPaused(!observation.isComplete(), nowNanos);
         if (outgoing.toCompare().isEmpty() && !isFull.getAsBoolean()) {
             trees.backlog().resumeMissing();
         }
@@ -108,6 +107,10 @@ public final class ProposingRuns {
                 || observation.pressure() != Disk.Pressure.NONE
                 || !gate.isOpenForRuns()) {
             return false;
+        }
+        if (!observation.isComplete() && observation.items() == 0 && patience.leftNanos(nowNanos) > 0) {
+            // The deletion is still going on, and nothing can be proposed until the scan has caught up with it.
+            return true;
         }
         PlainChanges plain = new PlainChanges(folder.get());
         for (Step.Rebase step : trees.catalog().walk(view -> plain.replacements(view, outgoing.toCompare()))) {
@@ -126,11 +129,59 @@ public final class ProposingRuns {
                 .map(IndexRecord::inode)
                 .collect(Collectors.toSet()));
         if (others.deleted().isEmpty() && !trees.backlog().hasMissed()) {
+            if (observation.isComplete()) {
+                patience.end();
+            }
             return proposeTouched(others.touched(), plain, nowNanos)
                     && (saved.isEmpty() ? scans.hasQueuedAttributes() : proposeFiles(saved, plain, nowNanos));
         }
-        // A deletion that is not plain waits until no proposal is pending, which might never happen beside runs.
-        return saved.isEmpty() && others.touched().isEmpty() && proposeDeletions(others.deleted(), plain, nowNanos);
+        // A deletion that is not plain waits until no proposal is pending, which might never happen if runs also
+        // proposed the other changes.
+        return proposeDeletions(
+                others.deleted(), saved.isEmpty() && others.touched().isEmpty(), plain, nowNanos);
+    }
+
+    /// Proposes the deleted files if all of them are plain, and no earlier change can be waiting or undetected. Returns
+    /// whether a plan has to wait for further files or outcomes of a large deletion.
+    ///
+    /// @param isAlone whether no other change has been found
+    private boolean proposeDeletions(List<IndexRecord> deleted, boolean isAlone, PlainChanges plain, long nowNanos) {
+        if (deleted.isEmpty()) {
+            return false;
+        }
+        if (!order.names().directories().isEmpty() || isAnyOtherHeld(reason -> reason != HoldReason.UNCONFIRMED)) {
+            patience.giveUp();
+            return false;
+        }
+        boolean mayPropose = isAlone && !isAnyOtherHeld(_ -> true);
+        if (!isLarge(deleted)) {
+            patience.end();
+            if (mayPropose) {
+                proposeSmallDeletion(deleted, plain, nowNanos);
+            }
+            return false;
+        }
+        patience.begin(nowNanos);
+        if (!mayPropose) {
+            return false;
+        }
+        boolean mustWait = isFull.getAsBoolean() || !areEventsDrained();
+        return (mustWait || proposeDeletedSlice(4 * smallDeletionMax(), plain, nowNanos))
+                && (hasMoreDeletions() || !outgoing.isEmpty());
+    }
+
+    private boolean isAnyOtherHeld(Predicate<HoldReason> cause) {
+        return outgoing.isAnyHeld(held -> held.change().kind() != ChangeKind.DELETION
+                && cause.test(held.hold().cause().reason()));
+    }
+
+    private int smallDeletionMax() {
+        return Math.min(PlainChanges.SMALL_DELETION_MAX, observation.bounds().sliceMax());
+    }
+
+    private boolean isLarge(List<IndexRecord> deleted) {
+        return deleted.size() + outgoing.postponedMissing() > smallDeletionMax()
+                || walk.hasMoreThan(smallDeletionMax());
     }
 
     /// Returns the changed entries besides the saved files, or null if one of them needs a plan. Files that are open
@@ -198,22 +249,8 @@ public final class ProposingRuns {
         return proposeAll(changes, nowNanos) == touched.size();
     }
 
-    /// Proposes the deleted files if all of them are plain, and no earlier change can be waiting or undetected. Returns
-    /// whether further files of a large deletion follow.
-    private boolean proposeDeletions(List<IndexRecord> deleted, PlainChanges plain, long nowNanos) {
-        if (deleted.isEmpty()
-                || !order.names().directories().isEmpty()
-                || outgoing.isAnyHeld(held -> held.change().kind() != ChangeKind.DELETION)) {
-            return false;
-        }
-        int smallMax =
-                Math.min(PlainChanges.SMALL_DELETION_MAX, observation.bounds().sliceMax());
-        if (deleted.size() + outgoing.postponedMissing() > smallMax || walk.hasMoreThan(smallMax)) {
-            boolean mustWait = isFull.getAsBoolean() || !areEventsDrained();
-            return mustWait ? hasMoreDeletions() : proposeDeletedSlice(4 * smallMax, plain, nowNanos);
-        }
-        // An earlier large deletion is over, so plans must not skip this one.
-        deletingUntilNanos = OptionalLong.empty();
+    /// Proposes the deleted files if all of them are plain, and no earlier change can be undetected.
+    private void proposeSmallDeletion(List<IndexRecord> deleted, PlainChanges plain, long nowNanos) {
         List<Step.ProposedChange> changes = deletions(deleted, plain);
         // A deletion is conditional if its directory is gone too. A plan puts such a small tree into one commit.
         if (changes.size() == deleted.size()
@@ -221,10 +258,10 @@ public final class ProposingRuns {
                 && areEventsDrained()) {
             int _ = proposeAll(changes, nowNanos);
         }
-        return false;
     }
 
-    /// Proposes the next files of a large deletion. The directories follow in a plan.
+    /// Proposes the next files of a large deletion. The directories follow in a plan. Returns false if files are left
+    /// and none could be proposed.
     private boolean proposeDeletedSlice(int filesMax, PlainChanges plain, long nowNanos) {
         trees.backlog().resumeMissing();
         Unpositioned others = unpositioned(List.of());
@@ -236,6 +273,7 @@ public final class ProposingRuns {
                 .toList();
         List<Step.ProposedChange> changes = deletions(files, plain);
         if (changes.size() < files.size()) {
+            patience.giveUp();
             return false;
         }
         int proposed = proposeAll(changes, nowNanos);
@@ -244,9 +282,9 @@ public final class ProposingRuns {
             proposed += proposeAll(deletions(walk.next(filesMax), plain), nowNanos);
         }
         if (proposed > 0) {
-            deletingUntilNanos = OptionalLong.of(nowNanos + DELETING_NANOS);
+            patience.renew(nowNanos);
         }
-        return proposed > 0 && hasMoreDeletions();
+        return proposed > 0 || !hasMoreDeletions();
     }
 
     private boolean hasMoreDeletions() {
@@ -255,7 +293,7 @@ public final class ProposingRuns {
 
     /// Returns for how long plans leave the rest of a large deletion to runs. That ends soon after the runs stop.
     public long deletingNanos(long nowNanos) {
-        long leftNanos = deletingUntilNanos.isPresent() ? deletingUntilNanos.getAsLong() - nowNanos : 0;
+        long leftNanos = patience.leftNanos(nowNanos);
         return leftNanos > 0 && hasMoreDeletions() ? leftNanos : 0;
     }
 
