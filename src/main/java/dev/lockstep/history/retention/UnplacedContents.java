@@ -6,7 +6,6 @@ import dev.lockstep.base.model.Entry;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.NodeId;
 import dev.lockstep.base.periodic.Futures;
-import dev.lockstep.cluster.catalog.Catalog;
 import dev.lockstep.replication.order.BulkWork;
 import dev.lockstep.replication.replica.ReplicaStatus;
 import dev.lockstep.replication.transfer.Holders;
@@ -49,11 +48,6 @@ final class UnplacedContents {
     private long seenIndex = -1;
 
     private long placedIndex;
-
-    /// The number of writes to the folder, and when that number was last seen to change.
-    private long placedEntries = -1;
-
-    private long placedNanos;
     private boolean isEmpty = true;
     private Census last = new Census();
 
@@ -116,8 +110,6 @@ final class UnplacedContents {
         Census found;
         if (isEmpty || status.placedIndex() >= dueIndex) {
             found = new Census();
-        } else if (isCatchingUp(status, beganNanos)) {
-            return;
         } else if ((isUrgent || !isMoving || last.few + last.nowhere > 0)
                 && beganNanos - searchedNanos >= (isHurried ? 1 : PAUSE_FACTOR) * searchTookNanos) {
             found = search(dueIndex);
@@ -134,21 +126,6 @@ final class UnplacedContents {
         logIndex = isWhole && isCertain ? status.handledIndex() : logIndex;
         parts.store().lost().set(found.gone);
         last = found;
-    }
-
-    /// Returns whether the folder is working through more files than one search covers. Such a search would be
-    /// incomplete, and would only repeat what the downloads are about to show.
-    private boolean isCatchingUp(ReplicaStatus status, long nowNanos) {
-        if (status.placedEntries() != placedEntries) {
-            placedEntries = status.placedEntries();
-            placedNanos = nowNanos;
-        }
-        // The backlog is incomplete while the folder is compared with the catalog.
-        long lacking = Math.max(status.toPlace(), parts.catalog().read(Catalog.View::entries) - status.entries());
-        return lacking > ASKED_MAX
-                && nowNanos - placedNanos < EVERY_NANOS
-                && keepers.leaving().isEmpty()
-                && last.few + last.nowhere == 0;
     }
 
     /// @param dueIndex the search skips files that were committed after this log index
