@@ -3,7 +3,9 @@ package dev.lockstep.replication.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.base.failpoint.FailPoint;
+import dev.lockstep.base.model.Bytes;
 import dev.lockstep.base.model.Change;
+import dev.lockstep.base.model.Digest;
 import dev.lockstep.benchmark.MethodCalls;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -106,6 +108,9 @@ final class CatchUpRunsTest {
     void symlinkAndOrderedDirectoryStillWaitForEarlierFiles() throws IOException {
         solo.isLogCut = true;
         List.of("release/page", ".git/objects/first", ".git/second").forEach(peer::commit);
+        // The node has this content already, so only the order holds the file back.
+        Bytes second = Bytes.utf8(".git/second");
+        solo.contents().inline().add(Digest.of(second), second, solo.logIndex());
         peer.link("current", "release");
         peer.withheld.addAll(List.of("release/page", ".git/objects/first"));
         peer.installSnapshot(paths);

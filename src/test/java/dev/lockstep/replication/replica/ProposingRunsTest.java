@@ -1,6 +1,7 @@
 package dev.lockstep.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
@@ -159,14 +161,21 @@ final class ProposingRunsTest {
     }
 
     @Test
-    void saveBesideALargeDeletionLeavesItsFilesToRuns() throws IOException {
+    void savesBesideALargeDeletionLeaveItsFilesToRuns() throws IOException {
         createTree(3000);
-        save("edited", "saved first");
         deleteTree();
+        AtomicInteger saves = new AtomicInteger();
+        solo.aroundTurn = turn -> {
+            if (saves.get() < 20) {
+                assertThatCode(() -> save("edited", "version " + saves.incrementAndGet()))
+                        .doesNotThrowAnyException();
+            }
+            turn.run();
+        };
 
         assertThat(plannedChanges()).as("the directories").isLessThan(300);
         assertThat(solo.catalog.find(RelativePath.of("site"))).isEmpty();
-        assertThat(solo.entry("edited").content()).isEqualTo(SoloFolder.file("saved first"));
+        assertThat(solo.entry("edited").content()).isEqualTo(SoloFolder.file("version 20"));
     }
 
     @Test
