@@ -196,6 +196,7 @@ public final class RatisConsensus implements Consensus {
         kept.requireWhole(config.self().node().value());
         for (OpenSegment segment : OpenSegment.in(home.resolve("current"))) {
             segment.removeTornRecord();
+            segment.closeIfBehindSnapshot(home);
         }
         kept.endInterruptedPromotion(config.self());
         long lastClosedIndex = ReplayedSegments.lastIndex(home.resolve("current"));

@@ -9,6 +9,7 @@ import dev.lockstep.cluster.consensus.MemberChange;
 import dev.lockstep.cluster.consensus.MemberChange.Standing;
 import dev.lockstep.cluster.consensus.ratis.snapshot.SnapshotSender;
 import dev.lockstep.cluster.consensus.transport.RaftMembers;
+import dev.lockstep.disk.state.DurableFiles;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -118,6 +119,24 @@ final class SnapshotCatchUpIT {
         join(List.of(renewed));
 
         assertThat(cluster.state(renewed).failures()).isEmpty();
+    }
+
+    /// Ratis first moves a received snapshot into place, and closes the open log segment later.
+    @Test
+    void followerCatchesUpAfterAKillBetweenASnapshotAndTheEndOfItsLog() throws IOException {
+        start(SNAPSHOT_ENTRIES);
+        cluster.stop(follower);
+        proposeUntilSnapshots(3);
+        cluster.stop(leader);
+        for (Path file : DurableFiles.list(cluster.directory(leader).resolve("sm"), "snapshot.")) {
+            Files.copy(file, cluster.directory(follower).resolve("sm").resolve(file.getFileName()));
+        }
+
+        cluster.start(leader);
+        cluster.start(follower);
+
+        cluster.proposeToAll("last");
+        awaitCaughtUp(follower);
     }
 
     /// The thread of a sender may go on after its node has learned of the next term.

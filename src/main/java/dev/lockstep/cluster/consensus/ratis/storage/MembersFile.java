@@ -16,7 +16,6 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.ProtoUtils;
@@ -129,8 +128,7 @@ public final class MembersFile {
     /// Snapshots are included because the leader may have sent one just before the process exited.
     public long lastIndex() throws IOException {
         Path current = directory.resolve("current");
-        long snapshotIndex =
-                ReplayedSegments.lastIndex(directory.resolve("sm"), SimpleStateMachineStorage.SNAPSHOT_REGEX, 2);
+        long snapshotIndex = ReplayedSegments.snapshotIndex(directory);
         long lastIndex = Math.max(ReplayedSegments.lastIndex(current), snapshotIndex);
         for (OpenSegment segment : OpenSegment.in(current)) {
             lastIndex = Math.max(lastIndex, segment.lastIndex());

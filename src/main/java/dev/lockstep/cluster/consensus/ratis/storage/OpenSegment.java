@@ -47,11 +47,15 @@ public final class OpenSegment {
         return DurableFiles.list(current, NAME).stream().map(OpenSegment::new).toList();
     }
 
+    private long firstIndex() {
+        return Long.parseLong(file.getFileName().toString().substring(NAME.length()));
+    }
+
     /// Returns the log index of the last complete record. If no record is complete, returns the index before the
     /// segment's first index.
     long lastIndex() throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        long index = Long.parseLong(file.getFileName().toString().substring(NAME.length())) - 1;
+        long index = firstIndex() - 1;
         for (int next = endOfRecord(bytes, HEADER_BYTES); next > 0; next = endOfRecord(bytes, next)) {
             index++;
         }
@@ -97,6 +101,19 @@ public final class OpenSegment {
                 .addKeyValue("bytes", written - at)
                 .log("removed an incomplete last record from the Raft log; this node had never acknowledged the"
                         + " record");
+    }
+
+    /// Closes the segment if it ends before the newest snapshot, which happens if the node is killed while it
+    /// installs a snapshot. At its start, Ratis 3.3 deletes only the closed segments before a snapshot. It would
+    /// keep this one, and reject all further entries because of the gap.
+    ///
+    /// @param home the storage directory of the Raft group
+    public void closeIfBehindSnapshot(Path home) throws IOException {
+        long lastIndex = lastIndex();
+        // Ratis deletes a segment without entries itself.
+        if (lastIndex >= firstIndex() && lastIndex < ReplayedSegments.snapshotIndex(home)) {
+            new DurableFiles().place(file, file.resolveSibling("log_" + firstIndex() + "-" + lastIndex));
+        }
     }
 
     private static int written(byte[] bytes) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 
 /// Drops log entries from memory after they have been replayed at startup. This concerns the entries in log
 /// segments that were closed before this process started. To apply such an entry, Ratis reads its whole segment
@@ -35,8 +36,14 @@ public final class ReplayedSegments {
         return lastIndex(current, CLOSED, 1);
     }
 
+    /// @param home the storage directory of a Raft group
+    /// @return the log index of the newest snapshot, or -1 if there is none
+    static long snapshotIndex(Path home) throws IOException {
+        return lastIndex(home.resolve("sm"), SimpleStateMachineStorage.SNAPSHOT_REGEX, 2);
+    }
+
     /// Returns the highest number that a group of `name` matches in the file names, or -1 if there is none.
-    static long lastIndex(Path directory, Pattern name, int group) throws IOException {
+    private static long lastIndex(Path directory, Pattern name, int group) throws IOException {
         return DurableFiles.list(directory, "").stream()
                 .map(file -> name.matcher(file.getFileName().toString()))
                 .filter(Matcher::matches)
