@@ -153,19 +153,6 @@ final class Planning implements TurnTaker {
         // slow to compute, the next plan will be slow too.
         nextNanos = 2 * clock.getAsLong() - begunNanos;
         plannedNanos = begunNanos;
-        if (System.getenv("DBG") != null)
-            System.err.printf(
-                    "PLAN %d ms=%d steps=%d left=%d/%d skip=%b complete=%b cmp=%d miss=%d full=%b%n",
-                    System.currentTimeMillis() % 1000000,
-                    (clock.getAsLong() - begunNanos) / 1000000,
-                    plan.steps().size(),
-                    plan.left().files().size(),
-                    plan.left().entries().size(),
-                    hasSkippedDeletions,
-                    observation.isComplete(),
-                    backlog.outgoing().toCompare().size(),
-                    backlog.outgoing().postponedMissing(),
-                    proposals.isFull()); // DBG
         backlog.planned(plan.left());
         hasMatchedFiles = !plan.steps().isEmpty()
                 && plan.steps().getFirst() instanceof Step.Rebase(IndexRecord record, Inode instead)
