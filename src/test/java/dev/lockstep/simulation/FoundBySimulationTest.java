@@ -1755,4 +1755,11 @@ final class FoundBySimulationTest {
         assertThat(Simulation.run(Soak.script(seed), snapshots, null).violations())
                 .isEmpty();
     }
+
+    @Test
+    void symlinkThatMovesBelowItsNewTargetDoesNotWaitForItself() {
+        assertThat(Simulation.run(Soak.withAnyOptionsOrUpgrade(4820776), snapshots, null)
+                        .violations())
+                .isEmpty();
+    }
 }

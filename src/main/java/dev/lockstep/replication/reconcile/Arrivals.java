@@ -193,9 +193,12 @@ public final class Arrivals {
 
     /// Returns whether the entry has a committed move that is not applied to the folder yet, and that symlinks
     /// have to wait for. Returns false if a symlink will take the entry's old name. The move waits for that
-    /// symlink, so the two would otherwise wait for each other.
+    /// symlink, so the two would otherwise wait for each other. Also returns false for a symlink with a new
+    /// target, which would wait for itself if it moves below that target.
     private boolean isToMove(Entry entry, IndexRecord record) {
-        if (record.diskName().equals(trees.target(entry))) {
+        boolean isRetargeted =
+                entry.content() instanceof Content.Symlink && !record.revision().equals(entry.revision());
+        if (isRetargeted || record.diskName().equals(trees.target(entry))) {
             return false;
         }
         Entry next = trees.entryAt(record.diskName());
