@@ -297,6 +297,8 @@ async function manual() {
         const section = name => page.locator('article').getByRole('heading', { name, exact: true });
         const read = async name => {
             await page.evaluate(path => location.assign(`#files/manual/${path}`), name);
+            // The previous page may have a section with the title of this one.
+            await page.getByRole('dialog', { name, exact: true }).waitFor();
             await section(readFileSync(join(MANUAL, name), 'utf8').match(/^# (.*)/)[1].replaceAll('`', '')).waitFor();
         };
         await read('history.md');

@@ -131,7 +131,7 @@ export async function test(fact, check) {
         console.log(`ok      ${fact} (${((Date.now() - started) / 1000).toFixed(1)} s)`);
     } catch (failure) {
         failures++;
-        console.log(`FAILED  ${fact}\n${failure.stack}`);
+        console.log(`FAIL    ${fact}\n${failure.stack}`);
         for (const page of browser.contexts().flatMap(context => context.pages())) {
             page.complaints?.forEach(complaint => console.log(complaint));
             if (pictures) await page.screenshot({ path: join(pictures, `failure-${failures}.png`) });
