@@ -486,7 +486,7 @@ public final class SimulatedLog {
             if (entry.command() == null) {
                 node.state.advance(logIndex);
             } else {
-                node.state.apply(new Commit(logIndex, entry.term(), entry.command()));
+                int _ = node.state.apply(new Commit(logIndex, entry.term(), entry.command()));
             }
         } catch (RuntimeException | Error defect) {
             node.state.failed(defect);

@@ -14,7 +14,9 @@ public interface ReplicatedState {
 
     /// Applies one commit. Commits arrive in log order, beginning after the newest snapshot. After a restart some
     /// commits arrive again, and applying them again must change nothing. An exception stops the node.
-    void apply(Commit commit);
+    ///
+    /// @return the number of changes that the commit has made, as a measure of the work
+    int apply(Commit commit);
 
     /// Returns whether `command` may enter the log. Both the proposing node and the leader call this method, on
     /// any thread. Even so, [#apply] may receive a command for which this method returns false.

@@ -69,10 +69,10 @@ public final class CatalogDriver implements ReplicatedState {
     }
 
     @Override
-    public void apply(Commit commit) {
+    public int apply(Commit commit) {
         if (commit.logIndex() <= settledIndex) {
             advance(commit.logIndex());
-            return;
+            return 0;
         }
         Applied applied = catalog.apply(commit.logIndex(), commit.command());
         passed.accept(commit.logIndex());
@@ -86,6 +86,7 @@ public final class CatalogDriver implements ReplicatedState {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
+        return applied.touched().size();
     }
 
     @Override

@@ -65,14 +65,15 @@ public final class TapeState implements ReplicatedState {
     }
 
     @Override
-    public synchronized void apply(Commit commit) {
+    public synchronized int apply(Commit commit) {
         handed(commit.logIndex());
         if (commit.logIndex() <= appliedIndex) {
             repeated++;
-            return;
+            return 0;
         }
         tape.add(commit);
         appliedIndex = commit.logIndex();
+        return 1;
     }
 
     @Override

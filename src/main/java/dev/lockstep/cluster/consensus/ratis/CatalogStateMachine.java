@@ -248,7 +248,7 @@ final class CatalogStateMachine extends BaseStateMachine {
             if (command == null) {
                 state.advance(entry.getIndex());
             } else {
-                state.apply(new Commit(entry.getIndex(), entry.getTerm(), command));
+                pace.changed(state.apply(new Commit(entry.getIndex(), entry.getTerm(), command)));
             }
         });
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());

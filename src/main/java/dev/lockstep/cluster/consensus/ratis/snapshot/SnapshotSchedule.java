@@ -16,6 +16,9 @@ public final class SnapshotSchedule {
     /// counts as short below `bytesMin / REPLAYED_FRACTION` bytes.
     private static final int REPLAYED_FRACTION = 16;
 
+    /// Replaying a change costs about as much as replaying this many bytes of file contents.
+    private static final int CHANGE_BYTES = 256;
+
     private final long entriesMax;
     private final long bytesMin;
     private long begunIndex;
@@ -23,9 +26,12 @@ public final class SnapshotSchedule {
     private volatile long demandedIndex = Long.MAX_VALUE;
 
     /// The number of log bytes since the last snapshot was started.
-    private final AtomicLong bytes = new AtomicLong();
+    private long bytes;
 
-    /// The number of log bytes between the last finished snapshot and the last started snapshot.
+    /// The cost of replaying the log since the last snapshot was started, in bytes.
+    private final AtomicLong replayBytes = new AtomicLong();
+
+    /// The same cost for the log between the last finished snapshot and the last started snapshot.
     private final AtomicLong unfinishedBytes = new AtomicLong();
 
     /// @param entriesMax the number of entries after which a snapshot is due, however small the entries are
@@ -36,7 +42,13 @@ public final class SnapshotSchedule {
     }
 
     public void applied(int sizeBytes) {
-        bytes.addAndGet(sizeBytes);
+        bytes += sizeBytes;
+        replayBytes.addAndGet(sizeBytes);
+    }
+
+    /// Counts the changes that a log entry has made. A deletion or a new mode takes only a few bytes in the log.
+    public void changed(int changes) {
+        replayBytes.addAndGet((long) CHANGE_BYTES * changes);
     }
 
     /// Schedules a snapshot if a new member would catch up faster with a new snapshot than by replaying the log
@@ -47,7 +59,7 @@ public final class SnapshotSchedule {
     /// @return whether the new member should wait for the next snapshot, which may already have been started
     public boolean requestIfCheaper(long snapshotBytes) {
         long replayedBytesMax = Math.max(bytesMin / REPLAYED_FRACTION, snapshotBytes / 2);
-        long newBytes = bytes.get();
+        long newBytes = replayBytes.get();
         isRequested = newBytes > replayedBytesMax;
         return newBytes + unfinishedBytes.get() > replayedBytesMax;
     }
@@ -60,10 +72,10 @@ public final class SnapshotSchedule {
     /// @param last the newest snapshot, or null if there is none
     public boolean isDue(long appliedIndex, @Nullable SingleFileSnapshotInfo last) {
         long lastBytes = last == null ? 0 : last.getFile().getFileSize();
-        return (isRequested && bytes.get() > bytesMin / REPLAYED_FRACTION)
+        return (isRequested && replayBytes.get() > bytesMin / REPLAYED_FRACTION)
                 || (appliedIndex >= demandedIndex && (last == null || last.getIndex() < demandedIndex))
                 || appliedIndex - begunIndex >= entriesMax
-                || bytes.get() >= Math.max(bytesMin, LOG_BYTES_FOR_ONE * lastBytes);
+                || bytes >= Math.max(bytesMin, LOG_BYTES_FOR_ONE * lastBytes);
     }
 
     /// Called when a snapshot at `logIndex` has been loaded, or when writing such a snapshot begins. If writing
@@ -71,8 +83,9 @@ public final class SnapshotSchedule {
     /// again.
     public void begun(long logIndex) {
         begunIndex = logIndex;
-        unfinishedBytes.addAndGet(bytes.get());
-        bytes.set(0);
+        unfinishedBytes.addAndGet(replayBytes.get());
+        replayBytes.set(0);
+        bytes = 0;
         isRequested = false;
         demandedIndex = Long.MAX_VALUE;
     }

@@ -50,8 +50,9 @@ final class HashedState implements ReplicatedState {
     }
 
     @Override
-    public void apply(Commit commit) {
+    public int apply(Commit commit) {
         add(commit.logIndex(), commit);
+        return 1;
     }
 
     @Override

@@ -18,6 +18,16 @@ final class SnapshotScheduleTest {
     }
 
     @Test
+    void manyChangesInFewBytesMakeASnapshotCheaper() {
+        pace.applied(1000);
+        pace.changed(100);
+        assertThat(pace.isDue(1, null)).isFalse();
+
+        assertThat(pace.requestIfCheaper(4000)).isTrue();
+        assertThat(pace.isDue(1, null)).isTrue();
+    }
+
+    @Test
     void repeatedRequestsCauseOnlyOneSnapshot() {
         pace.applied(2001);
         assertThat(pace.requestIfCheaper(4000)).isTrue();
