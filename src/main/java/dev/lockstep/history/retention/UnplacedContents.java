@@ -49,6 +49,7 @@ final class UnplacedContents {
 
     private long placedIndex;
     private boolean isEmpty = true;
+    private final CatchUpPace catchUp = new CatchUpPace();
     private Census last = new Census();
 
     /// The result of one search for the file contents that this node still has to write to its folder.
@@ -107,10 +108,12 @@ final class UnplacedContents {
         // It also drops to 0 while a local change is held back, which lasts throughout bulk work.
         boolean isMoving = status.placedIndex() != placedIndex || isProposingBulk;
         placedIndex = status.placedIndex();
+        boolean isCatchingUp = catchUp.isBrisk(status.toPlace(), status.placedEntries(), beganNanos);
+        boolean mayWait = keepers.leaving().isEmpty() && (isCatchingUp || (isMoving && !isUrgent));
         Census found;
         if (isEmpty || status.placedIndex() >= dueIndex) {
             found = new Census();
-        } else if ((isUrgent || !isMoving || last.few + last.nowhere > 0)
+        } else if ((!mayWait || last.few + last.nowhere > 0)
                 && beganNanos - searchedNanos >= (isHurried ? 1 : PAUSE_FACTOR) * searchTookNanos) {
             found = search(dueIndex);
             searchedNanos = parts.clock().getAsLong();
