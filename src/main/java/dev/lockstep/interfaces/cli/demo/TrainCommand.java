@@ -100,7 +100,8 @@ public final class TrainCommand implements Callable<Integer> {
     }
 
     /// Runs the code for keys, configuration files and joining a cluster, so that the ahead-of-time cache covers
-    /// it. A single-machine demo does not use this code.
+    /// it. A single-machine demo does not use this code. The second server joins through a snapshot, and has to
+    /// fetch more files than its backlog keeps in memory.
     private void trainServers(Path home) throws IOException, StartRefused, InterruptedException {
         NodeConfig first = configured(home, "first");
         try (Joining joining = new Joining(first.home(), first.address(), first.bound())) {
@@ -108,6 +109,8 @@ public final class TrainCommand implements Callable<Integer> {
         }
         Node founder = start(first);
         nodes.add(founder);
+        new TrainingLoad(List.of(first.folder())).writeTinyFiles(2 * files);
+        synced(founder, home);
         Invitation invitation =
                 Invitation.parse(List.of(founder.members().invite().split(" ")).getLast());
         NodeConfig second = configured(home, "second");
@@ -119,6 +122,7 @@ public final class TrainCommand implements Callable<Integer> {
         }
         nodes.add(start(second));
         TrainingLoad load = new TrainingLoad(List.of(first.folder(), second.folder()));
+        load.awaitTinyFiles(2 * files);
         for (int edit = 0; edit < edits / 4; edit++) {
             load.edit(edit);
         }
@@ -127,6 +131,12 @@ public final class TrainCommand implements Callable<Integer> {
                 ApiServer _ = ApiServer.start(second.http(), null, nodes.getLast())) {
             founder.announceApi(api.address());
             trainCommand(home.resolve("first.toml"));
+        }
+    }
+
+    private static void synced(Node node, Path home) throws IOException {
+        try (ApiServer api = ApiServer.start(new Address("127.0.0.1", 0), null, node)) {
+            new TrainingRequests(ApiClient.connect(api.address().toString(), home, null)).sync();
         }
     }
 

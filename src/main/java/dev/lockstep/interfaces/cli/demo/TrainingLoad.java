@@ -63,6 +63,25 @@ final class TrainingLoad {
         tree.changePermissions();
     }
 
+    /// Writes files that cost little to hash and to encrypt. Unlike the other methods, this one does not wait for them.
+    void writeTinyFiles(int files) throws IOException {
+        for (int file = 0; file < files; file++) {
+            Path path = folders.getFirst().resolve(Tree.name(file));
+            Files.createDirectories(path.getParent());
+            Files.write(path, tinyContent(file));
+        }
+    }
+
+    void awaitTinyFiles(int files) throws IOException, InterruptedException {
+        for (int file = 0; file < files; file++) {
+            awaitContent(Tree.name(file), tinyContent(file));
+        }
+    }
+
+    private static byte[] tinyContent(int file) {
+        return Integer.toString(file).getBytes(StandardCharsets.UTF_8);
+    }
+
     void deleteTree() throws IOException, InterruptedException {
         DurableFiles.removeTree(folders.getLast().resolve(TREE));
         await("a deletion", TREE, Files::notExists);

@@ -45,8 +45,12 @@ final class TrainingRequests {
         requireSuccess("mirror", status);
     }
 
-    void restoreDeleted(String directory) throws IOException {
+    void sync() throws IOException {
         client.sync(TIMEOUT).requireSuccess();
+    }
+
+    void restoreDeleted(String directory) throws IOException {
+        sync();
         RewindRequest rewind = new RewindRequest(client, directory, "deletion", "", false);
         requireSuccess("restore", rewind.make(rewind.plan().as(Responses.Preview.class), directory, false));
     }
