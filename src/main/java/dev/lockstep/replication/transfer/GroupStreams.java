@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,7 @@ final class GroupStreams implements AutoCloseable {
     private final Transfer.Threads threads;
     private final Map<NodeId, Long> failedNanos = new ConcurrentHashMap<>();
 
+    private final AtomicLong fallbacks = new AtomicLong();
     private final Semaphore permits = new Semaphore(BUSY_STREAMS_MAX, true);
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
 
@@ -58,12 +60,14 @@ final class GroupStreams implements AutoCloseable {
         permits.acquireUninterruptibly();
         try {
             if (isAvoided(peer)) {
+                fallbacks.incrementAndGet();
                 return Optional.empty();
             }
             Optional<Connection> kept = takeIdle(peer);
             return Optional.of((kept.isPresent() ? kept.get() : new Connection(peer)).fetch(request));
         } catch (IOException broken) {
             failedNanos.put(peer, nowNanos());
+            fallbacks.incrementAndGet();
             log.atDebug()
                     .addKeyValue("from", peer)
                     .addKeyValue("cause", broken.toString())
@@ -72,6 +76,11 @@ final class GroupStreams implements AutoCloseable {
         } finally {
             permits.release();
         }
+    }
+
+    /// Returns how many groups were left to calls because a stream had failed.
+    long fallbacks() {
+        return fallbacks.get();
     }
 
     private boolean isAvoided(NodeId peer) {

@@ -197,7 +197,7 @@ public final class Transfer implements PeerContents, AutoCloseable {
     /// Returns how often files were transferred by individual requests because a stream could not be opened or
     /// broke.
     public long streamFallbacks() {
-        return streams.fallbacks() + batchSender.fallbacks();
+        return streams.fallbacks() + groups.fallbacks() + batchSender.fallbacks();
     }
 
     static Wire.Stage.Builder stage(Content.File content, Optional<RelativePath> path) {

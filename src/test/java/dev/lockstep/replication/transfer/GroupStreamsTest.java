@@ -120,6 +120,7 @@ final class GroupStreamsTest {
 
         assertThat(streams).hasValue(1);
         assertThat(calls).hasValue(2);
+        assertThat(target.streamFallbacks()).isEqualTo(2);
     }
 
     @Test
@@ -154,6 +155,7 @@ final class GroupStreamsTest {
         assertArrives(files(3, 50_000));
         assertThat(streams).hasValue(2);
         assertThat(calls).hasValue(0);
+        assertThat(target.streamFallbacks()).isZero();
     }
 
     private static void readForever(Stream stream) throws IOException {
