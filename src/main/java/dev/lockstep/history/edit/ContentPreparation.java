@@ -40,12 +40,13 @@ public final class ContentPreparation {
     /// @param path the path that users see in the progress of the transfer
     public Prepared prepare(Content.File file, RelativePath path, long deadline)
             throws IOException, InterruptedException {
-        ContentSearch wider = search.including(undoers(file, path));
-        wider.adopt(file);
-        // The search below would download a large content only to discard it, so it is left for explaining a failure.
+        // The search below would download a large content only to discard it. It is left for reverted changes, and
+        // for explaining a failure.
         if (file.sizeBytes() > Limits.INLINE_BYTES_MAX && edits.replicate(file, path, deadline)) {
             return Prepared.nothing();
         }
+        ContentSearch wider = search.including(undoers(file, path));
+        wider.adopt(file);
         switch (wider.open(file)) {
             case ContentSearch.Found.Nowhere(Holders holders) -> {
                 return new Prepared.Nowhere(FolderHistory.unavailable(path.toString(), file, holders));
