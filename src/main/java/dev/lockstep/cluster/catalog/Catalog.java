@@ -44,6 +44,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -832,6 +833,11 @@ public final class Catalog implements AutoCloseable {
     /// Like [#read], but for slow functions. Commits continue while the function runs, but the function does not
     /// see these commits.
     public <T extends @Nullable Object> T walk(Function<View, T> reader) {
+        return walk(List.of(), reader);
+    }
+
+    /// Like [#walk(Function)], for a function that is going to read these entries.
+    public <T extends @Nullable Object> T walk(Collection<EntryId> needed, Function<View, T> reader) {
         Summary now;
         OrderedStore.Pin pin;
         lock.readLock().lock();
@@ -842,7 +848,7 @@ public final class Catalog implements AutoCloseable {
             lock.readLock().unlock();
         }
         try (pin) {
-            return reader.apply(new View(pin, now).cached());
+            return reader.apply(new View(needed.isEmpty() ? pin : ReadAhead.ofEntries(pin, needed), now).cached());
         }
     }
 

@@ -6,6 +6,7 @@ import dev.lockstep.base.model.EntryId;
 import dev.lockstep.cluster.catalog.records.Keys;
 import dev.lockstep.cluster.catalog.store.OrderedStore;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The stored records, with those of a long proposal read in advance. The files of a directory mostly have adjacent
+/// The stored records, with those of many entries read in advance. The files of a directory mostly have adjacent
 /// ids, and stepping to the next record is several times as fast as a lookup. An instance is valid until the stored
 /// records change.
 final class ReadAhead implements OrderedStore.Records {
@@ -37,6 +38,13 @@ final class ReadAhead implements OrderedStore.Records {
         all.addAll(deleted);
         readAdjacent(all, Keys::entry);
         readAdjacent(deleted, Keys::latest);
+    }
+
+    /// Reads only the entries themselves.
+    static ReadAhead ofEntries(OrderedStore.Records stored, Collection<EntryId> ids) {
+        ReadAhead records = new ReadAhead(stored, List.of());
+        records.readAdjacent(new ArrayList<>(ids), Keys::entry);
+        return records;
     }
 
     private void readAdjacent(List<EntryId> ids, Function<EntryId, Bytes> key) {

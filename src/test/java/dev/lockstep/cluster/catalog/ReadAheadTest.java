@@ -44,4 +44,17 @@ final class ReadAheadTest {
                 .allSatisfy(id -> assertThat(records.get(Keys.entry(id)))
                         .isEqualTo(store.records().get(Keys.entry(id))));
     }
+
+    @Test
+    void entriesOfAWalkAreReadTogether() {
+        List<EntryId> ids =
+                LongStream.rangeClosed(1, 100).mapToObj(EntryId::new).toList();
+        ids.forEach(id -> store.commit(new OrderedStore.Batch().put(Keys.entry(id), Keys.value(id))));
+        CountedRecords counted = new CountedRecords(store.records());
+
+        ReadAhead records = ReadAhead.ofEntries(counted, ids.reversed());
+
+        assertThat(ids).allSatisfy(id -> assertThat(records.get(Keys.entry(id))).isEqualTo(Keys.value(id)));
+        assertThat(counted.reads).isEqualTo(1);
+    }
 }
