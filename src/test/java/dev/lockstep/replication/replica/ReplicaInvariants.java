@@ -118,8 +118,8 @@ public final class ReplicaInvariants {
         for (EntryId id : incoming.window()) {
             RemoteChange state = incoming.stateOf(id).orElseThrow();
             boolean isWoken = switch (state) {
-                case RemoteChange.Suspended.DOWNLOADING ->
-                    part(Steps.class).isFetching() || hasTimer(CatchUpRuns.class);
+                case RemoteChange.Suspended.DOWNLOADING -> part(Steps.class).isFetching();
+                case RemoteChange.Suspended.NEXT_TURN -> hasTimer(CatchUpRuns.class);
                 case RemoteChange.Suspended.QUEUED ->
                     (backlog.isPlanDue() || part(Steps.class).isFetching() || hasTimer(PlacingRuns.class))
                             && backlog.queue().size() > 0;

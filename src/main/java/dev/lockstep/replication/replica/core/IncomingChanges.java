@@ -209,6 +209,12 @@ public final class IncomingChanges {
         return entry != null && entry.state == reason;
     }
 
+    /// See [Suspended#isOutOfOrder].
+    public boolean isSuspendedOutOfOrder(EntryId id) {
+        Pending entry = window.get(id);
+        return entry != null && Suspended.isOutOfOrder(entry.state);
+    }
+
     public Set<EntryId> window() {
         return Collections.unmodifiableSet(window.keySet());
     }
@@ -232,7 +238,7 @@ public final class IncomingChanges {
         List<Held> held = new ArrayList<>();
         boolean isCatchingUp = !deferred.isEmpty();
         for (Pending entry : isAnyUnqueued() ? withoutRoot() : List.<Pending>of()) {
-            isCatchingUp |= entry.state == Suspended.DOWNLOADING;
+            isCatchingUp |= Suspended.isOutOfOrder(entry.state);
             if (entry.state != Suspended.QUEUED && !entry.isCompared) {
                 comparedIndex = Math.min(comparedIndex, entry.indexBefore());
             }

@@ -23,10 +23,17 @@ public sealed interface RemoteChange
 
     /// Plans skip the entry.
     enum Suspended implements RemoteChange {
-        /// The content is being downloaded or waits for the next turn of a catch-up, and no other file waits for it.
+        /// The content is being downloaded, and no other file waits for it.
         DOWNLOADING,
+        /// A catch-up had no time left for the entry, and takes it in its next turn. No other file waits for it.
+        NEXT_TURN,
         /// The entry waits for its turn in the [PlacingQueue].
-        QUEUED
+        QUEUED;
+
+        /// Returns whether the state is that of an entry which a catch-up places out of order.
+        public static boolean isOutOfOrder(RemoteChange state) {
+            return state == DOWNLOADING || state == NEXT_TURN;
+        }
     }
 
     /// The state of one entry in the catalog and in the folder.

@@ -1,6 +1,6 @@
 package dev.lockstep.replication.replica.inbound;
 
-import static dev.lockstep.replication.replica.core.RemoteChange.Suspended.DOWNLOADING;
+import static dev.lockstep.replication.replica.core.RemoteChange.Suspended.NEXT_TURN;
 
 import dev.lockstep.base.model.Content;
 import dev.lockstep.base.model.Entry;
@@ -43,7 +43,7 @@ public final class CatchUpRuns implements TurnTaker {
     private final BooleanSupplier isAllowed;
     private final LongSupplier clock;
 
-    /// The entries that the last turn had no time for. Plans skip them like downloads.
+    /// The entries that the last turn had no time for.
     private final List<EntryId> left = new ArrayList<>();
 
     private boolean wasScanned;
@@ -67,7 +67,7 @@ public final class CatchUpRuns implements TurnTaker {
     @Override
     public void step(long nowNanos) {
         left.forEach(id -> {
-            boolean _ = backlog.incoming().resume(id, DOWNLOADING);
+            boolean _ = backlog.incoming().resume(id, NEXT_TURN);
         });
         left.clear();
         // Until the first scan has ended, the folder may turn out to have the files already.
@@ -77,7 +77,7 @@ public final class CatchUpRuns implements TurnTaker {
         if (ids.isEmpty()) {
             return;
         }
-        boolean _ = trees.catalog().walk(view -> {
+        boolean _ = trees.catalog().walk(ids, view -> {
             ids.forEach(new Turn(view)::take);
             return true;
         });
@@ -108,7 +108,7 @@ public final class CatchUpRuns implements TurnTaker {
             }
             boolean writes = !needed.isLacking(entry) || isLacking(entry.parent());
             if (writes && clock.getAsLong() - untilNanos > 0) {
-                backlog.incoming().suspend(id, DOWNLOADING);
+                backlog.incoming().suspend(id, NEXT_TURN);
                 left.add(id);
             } else if (createParents(entry)) {
                 create(entry);

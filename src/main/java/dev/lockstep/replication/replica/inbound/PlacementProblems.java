@@ -46,8 +46,7 @@ public final class PlacementProblems {
     /// Returns whether the entry is likely to be written to the folder soon. An error that has lasted less than
     /// 500 ms is ignored.
     boolean isUnderWay(EntryId id) {
-        if (trees.incoming().is(id, RemoteChange.Suspended.DOWNLOADING) && !retries.isWaiting(RetryKey.of(id))) {
-            // The entry waits for the next turn of CatchUpRuns.
+        if (trees.incoming().is(id, RemoteChange.Suspended.NEXT_TURN)) {
             return true;
         }
         return (!order.isBlocked(id) || retries.isExplained(RetryKey.of(id)))

@@ -86,7 +86,7 @@ public final class PlacingOrder {
         if (retries.isExplained(RetryKey.of(id))) {
             return retries.obstacle(RetryKey.of(id));
         }
-        return incoming.is(id, Suspended.DOWNLOADING) ? HoldReason.FETCHING : unplanned.reason(id);
+        return incoming.isSuspendedOutOfOrder(id) ? HoldReason.FETCHING : unplanned.reason(id);
     }
 
     boolean isFailing(EntryId id) {
@@ -197,7 +197,7 @@ public final class PlacingOrder {
         ///     so, the other changes in the same [OrderPass.Batch] wait too
         List<OrderPass.Turn<Lacking>> sort(Function<PendingChange<Lacking>, Optional<HoldReason>> lacksContent) {
             // Suspended entries matter only to deletions and to changes in ordered directories.
-            incoming.inState(state -> !(state instanceof Suspended) || (hasDeletion && state == Suspended.DOWNLOADING))
+            incoming.inState(state -> !(state instanceof Suspended) || (hasDeletion && Suspended.isOutOfOrder(state)))
                     .forEach(this::addWithoutStep);
             Set<RelativePath> ordered = pending.stream()
                     .flatMap(change -> change.ordered().stream())
@@ -235,7 +235,7 @@ public final class PlacingOrder {
 
         private void addWithoutStep(EntryId id) {
             boolean isOfInterest = !id.equals(EntryId.ROOT)
-                    && (hasDeletion || !incoming.is(id, Suspended.DOWNLOADING))
+                    && (hasDeletion || !incoming.isSuspendedOutOfOrder(id))
                     && !incoming.is(id, Suspended.QUEUED);
             if (isOfInterest && described.add(id)) {
                 changes.describe(
@@ -255,7 +255,7 @@ public final class PlacingOrder {
                         && (lacking.record() == null
                                 || !lacking.record().content().equals(file))) {
                     if (before == null
-                            ? incoming.is(lacking.id(), Suspended.DOWNLOADING)
+                            ? incoming.isSuspendedOutOfOrder(lacking.id())
                             : before.hold().reason() == HoldReason.FETCHING || file.inlineBytes() == 0) {
                         inProgress.put(lacking.id(), file.sizeBytes());
                     } else if (file.inlineBytes() == 0) {
