@@ -86,12 +86,14 @@ public final class PlainChanges {
                 : Optional.of(ProposedChanges.attributes(record, item));
     }
 
-    /// Returns the proposal for a missing file, or empty if its deletion is not plain. Only a complete scan tells a
-    /// deletion from a rename. A directory is left to a plan, but the files that went with it can be plain.
+    /// Returns the proposal for a missing entry, or empty if its deletion is not plain. Only a complete scan tells a
+    /// deletion from a rename.
+    ///
+    /// @param record if it is a directory, the caller has to know that the entries in it are deleted
     public Optional<Step.ProposedChange> deletionOf(Catalog.View catalog, IndexRecord record) {
         Trees trees = trees(catalog);
         boolean isPlain = folder.disk().isComplete()
-                && record.content() instanceof Content.File
+                && !(record.content() instanceof Content.Symlink)
                 && isDeletedInPlace(trees, record)
                 && folder.index().of(record.id()).size() == 1
                 && folder.kinds().neighbourOf(catalog, record) == KindMerge.Neighbour.UNRELATED

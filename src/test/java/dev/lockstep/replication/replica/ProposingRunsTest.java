@@ -3,6 +3,7 @@ package dev.lockstep.replication.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.lockstep.base.failure.Io;
 import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.benchmark.MethodCalls;
@@ -16,6 +17,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -158,6 +161,80 @@ final class ProposingRunsTest {
 
         assertThat(plannedChanges()).as("the directories").isLessThan(600);
         assertThat(solo.catalog.find(RelativePath.of("site"))).isEmpty();
+    }
+
+    @Test
+    void deletionThatStaysAheadOfItsEventsIsProposedWhileItGoesOn() throws IOException {
+        createTree(3000);
+        SlowDeletion deletion = new SlowDeletion(PeerFiles.paths("site", 3000, 20));
+        int proposals = solo.proposals();
+
+        long planned = plannedChanges(() -> {
+            while (deletion.hasMore()) {
+                deletion.deleteDirectory();
+            }
+        });
+
+        assertThat(planned)
+                .as("the beginning, which looks like a small deletion")
+                .isLessThan(1000);
+        assertThat(childrenOf("site")).isLessThan(50);
+        assertThat(solo.proposals() - proposals).isLessThan(20);
+    }
+
+    @Test
+    void largeDeletionDoesNotOvertakeASaveWhoseEventHasNotBeenRead() throws IOException {
+        createTree(3000);
+        List<String> paths = PeerFiles.paths("site", 3000, 20);
+        SlowDeletion deletion = new SlowDeletion(paths.subList(0, 2000));
+        while (deletion.hasMore()) {
+            deletion.deleteDirectory();
+        }
+        Files.writeString(solo.folder.resolve("edited"), "no longer needs the file");
+        Files.delete(solo.folder.resolve(paths.getLast()));
+        // An older event makes the scan look at the file.
+        hint(paths.getLast(), Hint.Cause.ATTRIBUTES);
+        solo.turn();
+        deletion.endDrain();
+        solo.pass(Duration.ofMillis(400));
+
+        assertThat(solo.catalog.find(RelativePath.of(paths.get(1900)))).isEmpty();
+        assertThat(solo.catalog.find(RelativePath.of(paths.getLast()))).isPresent();
+    }
+
+    /// An `rm -r` that has always deleted more by the time that the inotify queue is flushed.
+    private final class SlowDeletion {
+        private final Deque<String> paths;
+        private CompletableFuture<Void> drain = new CompletableFuture<>();
+
+        private SlowDeletion(List<String> paths) {
+            this.paths = new ArrayDeque<>(paths);
+            solo.drain = () -> drain;
+        }
+
+        private boolean hasMore() {
+            return !paths.isEmpty();
+        }
+
+        private void deleteDirectory() throws IOException {
+            String directory = RelativePath.of(paths.getFirst()).parent().toString();
+            while (hasMore() && paths.getFirst().startsWith(directory + "/")) {
+                Files.delete(solo.folder.resolve(paths.getFirst()));
+                hint(paths.removeFirst(), Hint.Cause.DELETED);
+            }
+            solo.turn();
+            Files.delete(solo.folder.resolve(directory));
+            hint(directory, Hint.Cause.DELETED);
+            solo.turn();
+            endDrain();
+            solo.spend(Duration.ofMillis(10));
+        }
+
+        private void endDrain() {
+            CompletableFuture<Void> ended = drain;
+            drain = new CompletableFuture<>();
+            ended.complete(null);
+        }
     }
 
     @Test
@@ -311,10 +388,14 @@ final class ProposingRunsTest {
 
     /// Lets the node work, and returns how often a plan has decided to propose a file.
     private long plannedChanges() throws IOException {
+        return plannedChanges(() -> solo.pass(Duration.ofSeconds(3)));
+    }
+
+    private long plannedChanges(Io.Action work) throws IOException {
         try (Recording recording = new Recording()) {
             recording.enable(MethodCalls.EVENT).with("period", "endChunk").with("filter", String.join(";", PLANNED));
             recording.start();
-            solo.pass(Duration.ofSeconds(3));
+            work.run();
             recording.stop();
             recording.dump(recorded);
         }

@@ -48,7 +48,7 @@ public final class OpenProposals implements TurnTaker {
     /// bulk copy, but still reads other files.
     static final int PENDING_MAX = 1024;
 
-    /// The longest pause between two proposals of a bulk change of attributes.
+    /// The longest pause between two proposals of a bulk deletion or a bulk change of attributes.
     private static final long GATHERING_NANOS = 300_000_000;
 
     private final FolderTrees trees;
@@ -66,6 +66,7 @@ public final class OpenProposals implements TurnTaker {
     private final EarlierProposals earlier;
     private int reverting;
     private long gatheringUntilNanos;
+    private boolean isMoreExpected;
 
     public OpenProposals(
             NodeId node,
@@ -199,6 +200,7 @@ public final class OpenProposals implements TurnTaker {
                 && (queued.hasOvertaken() || !(proposer.isSaturatedBy(sent.weight()) || isGathering()))) {
             sent.send(queued.nextBatch(proposer.fittingBytes(), lightMax()));
             gatheringUntilNanos = times.nowNanos() + GATHERING_NANOS;
+            isMoreExpected = false;
         }
     }
 
@@ -206,10 +208,15 @@ public final class OpenProposals implements TurnTaker {
         return proposer.isFar() ? Proposal.USUAL_CHANGES_MAX : trees.catalog().changesMax();
     }
 
-    /// Returns whether the next proposal waits for the changes of attributes that the scan is about to add.
+    /// Lets the next proposal wait for further deletions.
+    void expectMore() {
+        isMoreExpected = true;
+    }
+
+    /// Returns whether the next proposal waits for the light changes that the scan is about to add.
     private boolean isGathering() {
         return gatheringUntilNanos - times.nowNanos() > 0
-                && scans.hasQueuedAttributes()
+                && (isMoreExpected || scans.hasQueuedAttributes())
                 && !isFull()
                 && queued.hasOnlyLight(lightMax());
     }

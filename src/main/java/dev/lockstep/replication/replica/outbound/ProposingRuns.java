@@ -2,6 +2,7 @@ package dev.lockstep.replication.replica.outbound;
 
 import dev.lockstep.base.model.Change;
 import dev.lockstep.base.model.Content;
+import dev.lockstep.base.model.EntryId;
 import dev.lockstep.base.model.RelativePath;
 import dev.lockstep.disk.index.DiskName;
 import dev.lockstep.disk.index.IndexRecord;
@@ -32,8 +33,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -57,14 +58,11 @@ public final class ProposingRuns {
     private final ProposedContents contents;
     private final Supplier<Reconciler.Folder> folder;
     private final Consumer<Step.Rebase> rebase;
-    private final BooleanSupplier isFull;
+    private final OpenProposals proposals;
     private final DeletedTreeWalk walk;
     private final DeletionPatience patience = new DeletionPatience();
 
-    /// The flush of the inotify queue that follows the scans up to [Observation#changes] `drainedChanges`.
-    private long drain;
-
-    private long drainedChanges = -1;
+    private final DeletionDrains drains;
 
     /// The changes that have no position in the order of saved files.
     ///
@@ -88,7 +86,8 @@ public final class ProposingRuns {
         this.contents = proposals.contents();
         this.folder = folder;
         this.rebase = rebase;
-        this.isFull = proposals::isFull;
+        this.proposals = proposals;
+        this.drains = new DeletionDrains(observation, order);
         this.walk = new DeletedTreeWalk(trees.index(), observation.bounds().filesMax());
     }
 
@@ -98,7 +97,7 @@ public final class ProposingRuns {
     ///     other file could pass it. A plan would then only hold the files back
     public boolean advance(long nowNanos) {
         patience.setPaused(!observation.isComplete(), nowNanos);
-        if (outgoing.toCompare().isEmpty() && !isFull.getAsBoolean()) {
+        if (outgoing.toCompare().isEmpty() && !proposals.isFull()) {
             trees.backlog().resumeMissing();
         }
         if ((outgoing.toCompare().isEmpty() && outgoing.parked().isEmpty())
@@ -131,6 +130,7 @@ public final class ProposingRuns {
         if (others.deleted().isEmpty() && !trees.backlog().hasMissed()) {
             if (observation.isComplete()) {
                 patience.end();
+                drains.forget();
             }
             return proposeTouched(others.touched(), plain, nowNanos)
                     && (saved.isEmpty() ? scans.hasQueuedAttributes() : proposeFiles(saved, plain, nowNanos));
@@ -151,6 +151,7 @@ public final class ProposingRuns {
         }
         if (!order.names().directories().isEmpty() || isAnyOtherHeld(reason -> reason != HoldReason.UNCONFIRMED)) {
             patience.giveUp();
+            drains.forget();
             return false;
         }
         boolean mayPropose = isAlone && !isAnyOtherHeld(_ -> true);
@@ -165,8 +166,16 @@ public final class ProposingRuns {
         if (!mayPropose) {
             return false;
         }
-        boolean mustWait = isFull.getAsBoolean() || !areEventsDrained();
-        return (mustWait || proposeDeletedSlice(4 * smallDeletionMax(), plain, nowNanos))
+        if (proposals.isFull()) {
+            return hasMoreDeletions() || !outgoing.isEmpty();
+        }
+        List<IndexRecord> confirmed = drains.confirm(deleted);
+        if (!drains.areAllConfirmed()) {
+            // The program is still deleting, so the scan may be ahead of every drain.
+            proposals.expectMore();
+            return proposeDeleted(confirmed, plain, nowNanos).isPresent();
+        }
+        return proposeDeletedSlice(4 * smallDeletionMax(), plain, nowNanos)
                 && (hasMoreDeletions() || !outgoing.isEmpty());
     }
 
@@ -241,11 +250,18 @@ public final class ProposingRuns {
 
     /// Returns whether all the changes were proposed.
     private boolean proposeTouched(List<Item> touched, PlainChanges plain, long nowNanos) {
+        List<EntryId> ids = touched.stream()
+                .map(item -> trees.index().record(item.inode()))
+                .filter(Objects::nonNull)
+                .map(IndexRecord::id)
+                .toList();
         List<Step.ProposedChange> changes = trees.catalog()
-                .walk(view -> touched.stream()
-                        .filter(item -> isUnordered(pathOf(item.diskName())))
-                        .flatMap(item -> plain.proposalFor(view, item).stream())
-                        .toList());
+                .walk(
+                        ids,
+                        view -> touched.stream()
+                                .filter(item -> isUnordered(pathOf(item.diskName())))
+                                .flatMap(item -> plain.proposalFor(view, item).stream())
+                                .toList());
         return proposeAll(changes, nowNanos) == touched.size();
     }
 
@@ -254,37 +270,65 @@ public final class ProposingRuns {
         List<Step.ProposedChange> changes = deletions(deleted, plain);
         // A deletion is conditional if its directory is gone too. A plan puts such a small tree into one commit.
         if (changes.size() == deleted.size()
+                && deleted.stream().noneMatch(one -> one.content().isDirectory())
                 && changes.stream().allMatch(one -> one.change() instanceof Change.Delete)
                 && areEventsDrained()) {
             int _ = proposeAll(changes, nowNanos);
         }
     }
 
-    /// Proposes the next files of a large deletion. The directories follow in a plan. Returns false if files are left
-    /// and none could be proposed.
+    private boolean areEventsDrained() {
+        var _ = drains.confirm(List.of());
+        return drains.areAllConfirmed();
+    }
+
+    /// Proposes the next entries of a large deletion. Returns false if files are left and none could be proposed.
     private boolean proposeDeletedSlice(int filesMax, PlainChanges plain, long nowNanos) {
         trees.backlog().resumeMissing();
         Unpositioned others = unpositioned(List.of());
         if (others == null || !others.touched().isEmpty()) {
             return false;
         }
-        List<IndexRecord> files = others.deleted().stream()
-                .filter(one -> !one.content().isDirectory())
-                .toList();
+        OptionalInt found = proposeDeleted(others.deleted(), plain, nowNanos);
+        if (found.isEmpty()) {
+            return false;
+        }
+        // The walk would find the postponed files again, so it waits for them.
+        int walked = trees.backlog().hasMissed() ? 0 : proposeAll(deletions(walk.next(filesMax), plain), nowNanos);
+        if (walked > 0) {
+            patience.renew(nowNanos);
+        }
+        return found.getAsInt() + walked > 0 || !hasMoreDeletions();
+    }
+
+    /// Proposes missing files of a large deletion, and the directories whose entries are all deleted in the catalog.
+    /// Other directories wait, and plans find those below a missing directory.
+    ///
+    /// @return the number of proposed entries; empty if a file needs a plan
+    private OptionalInt proposeDeleted(List<IndexRecord> missing, PlainChanges plain, long nowNanos) {
+        List<IndexRecord> files =
+                missing.stream().filter(one -> !one.content().isDirectory()).toList();
         List<Step.ProposedChange> changes = deletions(files, plain);
         if (changes.size() < files.size()) {
             patience.giveUp();
-            return false;
+            return OptionalInt.empty();
         }
+        changes.addAll(deletions(emptied(missing), plain));
         int proposed = proposeAll(changes, nowNanos);
-        // The walk would find the postponed files again, so it waits for them.
-        if (!trees.backlog().hasMissed()) {
-            proposed += proposeAll(deletions(walk.next(filesMax), plain), nowNanos);
-        }
         if (proposed > 0) {
             patience.renew(nowNanos);
         }
-        return proposed > 0 || !hasMoreDeletions();
+        return OptionalInt.of(proposed);
+    }
+
+    /// Returns the directories in which nothing is recorded, and nothing has a pending proposal.
+    private List<IndexRecord> emptied(List<IndexRecord> missing) {
+        Set<Inode> busy = outgoing.names().stream().map(DiskName::directory).collect(Collectors.toSet());
+        return missing.stream()
+                .filter(one -> one.content().isDirectory()
+                        && !busy.contains(one.inode())
+                        && !trees.index().holdsAny(one.inode()))
+                .toList();
     }
 
     private boolean hasMoreDeletions() {
@@ -306,7 +350,7 @@ public final class ProposingRuns {
 
     /// Returns the deletions that are plain.
     private List<Step.ProposedChange> deletions(List<IndexRecord> files, PlainChanges plain) {
-        return trees.catalog().walk(view -> {
+        return trees.catalog().walk(files.stream().map(IndexRecord::id).toList(), view -> {
             List<Step.ProposedChange> changes = new ArrayList<>();
             for (IndexRecord file : files) {
                 plain.deletionOf(view, file)
@@ -315,15 +359,6 @@ public final class ProposingRuns {
             }
             return changes;
         });
-    }
-
-    /// Returns whether the events of all scanned changes have arrived, and with them those of all earlier changes.
-    private boolean areEventsDrained() {
-        if (drainedChanges != observation.changes()) {
-            drainedChanges = observation.changes();
-            drain = order.drainSoon();
-        }
-        return order.isDrained(drain);
     }
 
     private void proposeUnpositioned(Step.ProposedChange change, long nowNanos) {
