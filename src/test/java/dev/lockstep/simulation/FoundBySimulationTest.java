@@ -1756,6 +1756,13 @@ final class FoundBySimulationTest {
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {5103379, 5103463})
+    void postponedDeletionThatARunHasResumedGetsAPlan(long seed) {
+        assertThat(Simulation.run(Soak.script(seed), snapshots, null).violations())
+                .isEmpty();
+    }
+
     @Test
     void symlinkThatMovesBelowItsNewTargetDoesNotWaitForItself() {
         assertThat(Simulation.run(Soak.withAnyOptionsOrUpgrade(4820776), snapshots, null)

@@ -368,6 +368,7 @@ public final class Backlog {
     public void resumeMissing() {
         if (hasMissed()) {
             outgoing.resumeMissing(Math.max(1, windowMax / 8));
+            isPlanDue = true;
         }
     }
 
