@@ -1764,6 +1764,13 @@ final class FoundBySimulationTest {
     }
 
     @Test
+    void entryWhoseReplacementWasLostIsNotWrittenTwice() {
+        assertThat(Simulation.run(Soak.withAnyOptions(5300587).withoutRuns(), snapshots, null)
+                        .violations())
+                .isEmpty();
+    }
+
+    @Test
     void symlinkThatMovesBelowItsNewTargetDoesNotWaitForItself() {
         assertThat(Simulation.run(Soak.withAnyOptionsOrUpgrade(4820776), snapshots, null)
                         .violations())

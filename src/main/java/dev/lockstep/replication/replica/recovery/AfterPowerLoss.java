@@ -355,6 +355,9 @@ public final class AfterPowerLoss {
             if (item != null && observation.isDiffering(inode)) {
                 present.add(inode);
             }
+            if (item != null && record != null) {
+                reinstate(record);
+            }
             if (item == null && record != null) {
                 if (!isDeleted(record)) {
                     index.below(inode).forEach(below -> files.addLast(below.inode()));
@@ -370,6 +373,17 @@ public final class AfterPowerLoss {
             }
         }
         hasSettledOnce = true;
+    }
+
+    /// Makes a file represent its entry again if the power loss has undone its replacement. The successor is
+    /// recorded before the exchange, so the index may name a file that never reached the disk. The entry would
+    /// then be written to the folder a second time.
+    private void reinstate(IndexRecord record) {
+        IndexRecord main = index.main(record.id());
+        if (!record.isSpare() && (main == null || observation.isLost(main.inode()))) {
+            index.put(record);
+            observation.refresh(record.inode());
+        }
     }
 
     /// Makes a file without an index record an edit of the empty file that this node has committed at its path
