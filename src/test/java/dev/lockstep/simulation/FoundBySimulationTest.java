@@ -1764,6 +1764,12 @@ final class FoundBySimulationTest {
     }
 
     @Test
+    void deletedTreeThatAPlanHasSkippedGetsALaterPlan() {
+        Script script = ScriptWriter.withTrees(5400919, Soak.OPTIONS.withPowerLosses(true));
+        assertThat(Simulation.run(script, snapshots, null).violations()).isEmpty();
+    }
+
+    @Test
     void entryWhoseReplacementWasLostIsNotWrittenTwice() {
         assertThat(Simulation.run(Soak.withAnyOptions(5300587).withoutRuns(), snapshots, null)
                         .violations())

@@ -178,6 +178,11 @@ final class Planning implements TurnTaker {
                 backlog.next(selected.held(), selected.due(), hasSkippedDeletions));
     }
 
+    /// Returns whether a plan follows as soon as the runs of a large deletion stop.
+    boolean hasSkippedDeletions() {
+        return hasSkippedDeletions;
+    }
+
     private boolean mayResumeMissing() {
         return backlog.hasMissed() && !proposals.isFull() && !hasSkippedDeletions;
     }

@@ -139,6 +139,7 @@ public final class ReplicaInvariants {
                 || hasTimer(Steps.class)
                 || hasTimer(PlacingRuns.class)
                 || hasTimer(BacklogWindow.class)
+                || (hasTimer(Planning.class) && part(Planning.class).hasSkippedDeletions())
                 || part(Steps.class).isFetching()
                 || part(OpenProposals.class).pending() > 0;
     }
