@@ -11,7 +11,7 @@ final class CatchUpPaceTest {
     @Test
     void catchUpIsBriskForAsLongAsItWritesFiles() {
         for (int second = 0; second < 60; second += 3) {
-            assertThat(isBrisk(20_000, 100 * second, second)).isTrue();
+            assertThat(isBrisk(20_000, 100L * second, second)).isTrue();
         }
     }
 
